@@ -11,7 +11,7 @@
  * await call('getApp', { params: { stack, app } });
  * ```
  */
-import { APPROVAL_FIELD, takesApprovals } from './approvals.ts';
+import { APPROVAL_FIELD, takesApprovals } from './foundation/approvals.ts';
 import { type RouteTypes, routes } from './generated/api-routes.ts';
 
 /** The `operationId` of any route. */

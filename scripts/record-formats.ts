@@ -1,4 +1,4 @@
-import { FEATURES } from '../protocol/features.ts';
+import { FEATURES } from '../protocol/foundation/features.ts';
 import { formatsWith } from '../test/framework/formats.ts';
 import { releasedFormats } from '../test/framework/release-records.ts';
 import { fingerprintsOf, servedBodies } from '../test/framework/served-bodies.ts';

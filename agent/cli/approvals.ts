@@ -1,5 +1,5 @@
-import { unapprovedNeedsOf } from '../../protocol/approvals.ts';
-import { shellQuote } from '../../protocol/shell-quote.ts';
+import { unapprovedNeedsOf } from '../../protocol/foundation/approvals.ts';
+import { shellQuote } from '../../protocol/foundation/shell-quote.ts';
 import { canAsk, isAgreed, type Prompter } from './ask.ts';
 import { type ApiError, CliError, usageError } from './cli-error.ts';
 import { printableLine } from './view/format.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { exitCodes } from '../../protocol/errors.ts';
-import { isAwaitedRoute, keepsContainers } from '../../protocol/route-ports.ts';
-import { formatRoute } from '../../protocol/route-syntax.ts';
 import type { Route, RouteRequest } from '../../protocol/schemas/traffic/route.ts';
+import { isAwaitedRoute, keepsContainers } from '../../protocol/traffic/route-ports.ts';
+import { formatRoute } from '../../protocol/traffic/route-syntax.ts';
 import { CliError } from './cli-error.ts';
 import type { Api, ApiResult } from './client/api.ts';
 import type { AppName } from './parse/values.ts';
@@ -89,7 +89,8 @@ export class DeployRoutes {
 
   /** Call it if watching the deploy ended with an error. The deploy may still be running. */
   async abandon(operationId: string | undefined): Promise<void> {
-    const [session, params] = [this.#session, this.#name];
+    const session = this.#session;
+    const params = this.#name;
     for (const request of this.#postponed) {
       const command = `shoal route add ${params.stack}/${params.app} ${formatRoute({ protocol: 'http', ...request })}`;
       if (request.role) session.info(`a route stays as it was; to change it: ${command} --role ${request.role}`);

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { deploysOf, queueName } from '../../protocol/build-summary.ts';
 import { exitCodes } from '../../protocol/errors.ts';
 import type { Build } from '../../protocol/schemas/stacks/build.ts';
+import { deploysOf, queueName } from '../../protocol/stacks/build-summary.ts';
 import { CliError } from './cli-error.ts';
 import type { Session } from './session.ts';
 import { printableLine, printableLog } from './view/format.ts';

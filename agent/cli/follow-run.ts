@@ -1,8 +1,8 @@
 import { exitCodes } from '../../protocol/errors.ts';
-import { LogPosition } from '../../protocol/log-position.ts';
-import { isActive } from '../../protocol/run-state.ts';
+import { LogPosition } from '../../protocol/inspection/log-position.ts';
 import type { LogEntry } from '../../protocol/schemas/inspection/logs.ts';
 import type { Run } from '../../protocol/schemas/workloads/run.ts';
+import { isActive } from '../../protocol/workloads/run-state.ts';
 import { CliError } from './cli-error.ts';
 import type { Api } from './client/api.ts';
 import { reconnecting } from './client/reconnect.ts';

@@ -1,4 +1,4 @@
-import type { Restriction } from '../../protocol/restriction.ts';
+import type { Restriction } from '../../protocol/foundation/restriction.ts';
 import { type CliError, usageError } from './cli-error.ts';
 import { formatBytes } from './view/format.ts';
 

@@ -1,6 +1,6 @@
 import { createReadStream, type Stats } from 'node:fs';
 import { chmod, lstat, mkdir, readdir, readlink, stat, symlink, unlink, utimes, writeFile } from 'node:fs/promises';
-import type { FileInfo, FileTree } from '../../protocol/file-tree.ts';
+import type { FileInfo, FileTree } from '../../protocol/inspection/file-tree.ts';
 
 const infoOf = ({ mode, size, uid, gid, mtimeMs }: Stats): FileInfo => ({
   mode,

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
-import { closestName } from '../../protocol/closest-name.ts';
 import { exitCodes } from '../../protocol/errors.ts';
+import { closestName } from '../../protocol/foundation/closest-name.ts';
 import { commandNameOf, VERB_ALIASES } from './aliases.ts';
 import type { Handle } from './command-module.ts';
 import { loadCommands } from './commands/index.ts';

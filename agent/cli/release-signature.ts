@@ -1,5 +1,5 @@
 import { exitCodes } from '../../protocol/errors.ts';
-import { checkSignature, parsePublicKey } from '../../protocol/minisign.ts';
+import { checkSignature, parsePublicKey } from '../../protocol/fleet/minisign.ts';
 import type { ReleaseSignature } from '../../protocol/schemas/fleet/release.ts';
 import { CliError, usageError } from './cli-error.ts';
 import { readLocal } from './local-file.ts';

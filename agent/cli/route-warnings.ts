@@ -1,7 +1,7 @@
 import { formatMessage } from '../../protocol/messages/message.ts';
-import { describeRemovedRules } from '../../protocol/route-policies.ts';
-import { formatRoute } from '../../protocol/route-syntax.ts';
 import type { Route } from '../../protocol/schemas/traffic/route.ts';
+import { describeRemovedRules } from '../../protocol/traffic/route-policies.ts';
+import { formatRoute } from '../../protocol/traffic/route-syntax.ts';
 import type { Session } from './session.ts';
 import { printableLine } from './view/format.ts';
 

@@ -1,7 +1,7 @@
 import picocolors from 'picocolors';
 import { exitCodes } from '../../protocol/errors.ts';
-import { RESTRICTION_HEADER } from '../../protocol/restriction.ts';
-import { TEAM_HEADER } from '../../protocol/team-values.ts';
+import { RESTRICTION_HEADER } from '../../protocol/foundation/restriction.ts';
+import { TEAM_HEADER } from '../../protocol/tenancy/team-values.ts';
 import { Approvals } from './approvals.ts';
 import { type CliError, usageError } from './cli-error.ts';
 import { Api } from './client/api.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
-import { closestName } from '../../protocol/closest-name.ts';
 import { exitCodes } from '../../protocol/errors.ts';
+import { closestName } from '../../protocol/foundation/closest-name.ts';
 import { CliError, hasCode } from './cli-error.ts';
 import type { Api } from './client/api.ts';
 import { parseImage, shortImage } from './parse/image.ts';

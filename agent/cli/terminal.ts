@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { exitCodes } from '../../protocol/errors.ts';
+import { PendingInput } from '../../protocol/inspection/pending-input.ts';
+import { ShellLink, type ShellSocket } from '../../protocol/inspection/shell-link.ts';
 import { limits } from '../../protocol/limits.ts';
-import { PendingInput } from '../../protocol/pending-input.ts';
 import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import type { ShellTicket } from '../../protocol/schemas/inspection/shell.ts';
-import { ShellLink, type ShellSocket } from '../../protocol/shell-link.ts';
 import { CliError } from './cli-error.ts';
 import type { Api } from './client/api.ts';
 import type { Session } from './session.ts';

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
-import { textMaskOf } from '../../protocol/mask-text.ts';
+import { textMaskOf } from '../../protocol/foundation/mask-text.ts';
 import { guestView, HIDDEN, hideConfig, maskTexts } from '../foundation/access/core/hide-config.ts';
 import { roleAllows } from '../foundation/access/core/roles.ts';
 import { type Actor, appResource, type Resource } from '../foundation/catalog/core/permission.ts';

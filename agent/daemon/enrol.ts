@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import manifest from '../../package.json' with { type: 'json' };
 import { ShoalError } from '../../protocol/errors.ts';
-import { FEATURES } from '../../protocol/features.ts';
+import { FEATURES } from '../../protocol/foundation/features.ts';
+import { parseJoinToken } from '../../protocol/foundation/token.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { MemberRecord } from '../../protocol/schemas/foundation/member.ts';
-import { parseJoinToken } from '../../protocol/token.ts';
 import { PROTOCOL_VERSION } from '../../protocol/version.ts';
 import { releaseKeyRecord } from '../fleet/releases/records.ts';
 import { rootTokenOf } from '../foundation/access/core/root-tokens.ts';

@@ -100,7 +100,8 @@ async function resetWorker(
 /** Sets the damaged database aside only when its replacement is complete, so an interrupted attempt can be repeated. */
 async function restore({ config, identity, meshId, log }: StoreOwner, peers: readonly PeerAddresses[]): Promise<void> {
   const path = dataFiles.store(config.dataDir);
-  const [newPath, damagedPath] = [`${path}.new`, `${path}.damaged`];
+  const newPath = `${path}.new`;
+  const damagedPath = `${path}.damaged`;
   const marker = lostWritesMarker(path);
   const explain = (problem: Message) =>
     existsSync(marker) ? msg('recovery.lost-writes', { problem, marker }) : problem;

@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { ShoalError } from '../../protocol/errors.ts';
+import { parseJoinToken } from '../../protocol/foundation/token.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { parseJoinToken } from '../../protocol/token.ts';
 import { rejoinedRecords } from '../data/backups/mesh-restore/core/rejoined-records.ts';
 import { valuesOf } from '../data/backups/mesh-restore/core/restored-records.ts';
 import { offsiteRestoreRecord } from '../data/backups/mesh-restore/records.ts';

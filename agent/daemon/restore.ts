@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { decryptBackup } from '../../protocol/backup-file.ts';
+import { decryptBackup } from '../../protocol/data/backup-file.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';

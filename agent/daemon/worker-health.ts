@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { ListenOptions } from 'node:net';
 import { ShoalError } from '../../protocol/errors.ts';
+import { problemOfError } from '../../protocol/foundation/problem.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { problemOfError } from '../../protocol/problem.ts';
 import type { ReadinessStatus } from '../foundation/hosts/api.ts';
 
 const CONNECTIONS_MAX = 64;

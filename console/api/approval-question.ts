@@ -1,4 +1,4 @@
-import { unapprovedNeedsOf } from '../../protocol/approvals.ts';
+import { unapprovedNeedsOf } from '../../protocol/foundation/approvals.ts';
 import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 
 /** Something that a stack uses outside itself, such as `pid=host`. */

@@ -7,9 +7,9 @@ import {
   type RouteName,
   type UntypedRequest,
 } from '../../protocol/api-client.ts';
-import { takesApprovals } from '../../protocol/approvals.ts';
-import { decodeWarnings, WARNINGS_HEADER } from '../../protocol/command-warnings.ts';
-import { TEAM_HEADER } from '../../protocol/team-values.ts';
+import { takesApprovals } from '../../protocol/foundation/approvals.ts';
+import { decodeWarnings, WARNINGS_HEADER } from '../../protocol/foundation/command-warnings.ts';
+import { TEAM_HEADER } from '../../protocol/tenancy/team-values.ts';
 import { noteServerTime } from '../store/clock.ts';
 import { changeWarnings, chosenTeam, forgetToken, isSetupRequired, token } from '../store/session.ts';
 import { t } from '../text/text.ts';

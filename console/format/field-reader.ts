@@ -1,6 +1,6 @@
-import { isAddressRange } from '../../protocol/address-range.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Message } from '../../protocol/messages/template.ts';
+import { isAddressRange } from '../../protocol/traffic/address-range.ts';
 
 /** Why a control's value is invalid: a message of the API, or the name of a message in `text/route-text.ts`. */
 export type Fault =

@@ -1,4 +1,4 @@
-import { parseCachedName } from '../../protocol/upstream-cache.ts';
+import { parseCachedName } from '../../protocol/images/upstream-cache.ts';
 
 /** Shortens the digest of an image reference to 12 digits, as Docker does. */
 export const formatImage = (image: string): string => image.replace(/(@sha256:\w{12})\w+/, '$1');

@@ -1,5 +1,5 @@
-import type { Memory } from '../../protocol/memory.ts';
 import { formatBytes } from '../../protocol/units.ts';
+import type { Memory } from '../../protocol/workloads/memory.ts';
 import { t } from '../text/text.ts';
 
 /** Formats a memory reservation, and the limit if it differs. */

@@ -3,7 +3,7 @@
  * so that a saved draft comes back as it was typed. The form's own parser decides whether a line is valid.
  */
 
-import { parseRoute } from '../../protocol/route-syntax.ts';
+import { parseRoute } from '../../protocol/traffic/route-syntax.ts';
 import { expressionOf, presetOf } from './schedule-preset.ts';
 
 /** The text of each cell of a row. That of an unchecked checkbox is empty. */

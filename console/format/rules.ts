@@ -1,7 +1,7 @@
-import { parsePortMapping, portRuns } from '../../protocol/port-mapping.ts';
 import type { PublishedPort } from '../../protocol/schemas/foundation/host.ts';
 import type { NetworkAttachment } from '../../protocol/schemas/traffic/network.ts';
 import type { Affinity, Spread, VersionSpec } from '../../protocol/schemas/workloads/version.ts';
+import { parsePortMapping, portRuns } from '../../protocol/workloads/port-mapping.ts';
 import { spread } from './row-formats.ts';
 
 /** Parsers and formatters for spec fields, in the syntax of the CLI. Each parser returns undefined for invalid input. */

@@ -1,9 +1,9 @@
-import { staleReason } from '../../protocol/container-status.ts';
-import { phaseOf } from '../../protocol/rollout-phase.ts';
 import type { Health } from '../../protocol/schemas/foundation/health.ts';
 import type { Container } from '../../protocol/schemas/foundation/host.ts';
 import type { Operation } from '../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../protocol/schemas/workloads/app.ts';
+import { staleReason } from '../../protocol/workloads/container-status.ts';
+import { phaseOf } from '../../protocol/workloads/rollout-phase.ts';
 import type { MessageKey } from '../text/messages.ts';
 import type { Tone } from './tone.ts';
 

@@ -1,4 +1,4 @@
-import type { AccessAction } from '../../protocol/actions.ts';
+import type { AccessAction } from '../../protocol/foundation/actions.ts';
 import type { Me } from '../../protocol/schemas/foundation/credential.ts';
 import { linkTo, type Route } from '../store/link.ts';
 import type { MessageKey } from '../text/messages.ts';

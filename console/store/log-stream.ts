@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { LogPosition } from '../../protocol/log-position.ts';
+import { LogPosition } from '../../protocol/inspection/log-position.ts';
 import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import type { LogMissing } from '../../protocol/schemas/inspection/logs.ts';
 import { eventStreamParser } from '../api/event-stream.ts';

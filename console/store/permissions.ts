@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import type { AccessAction } from '../../protocol/actions.ts';
+import type { AccessAction } from '../../protocol/foundation/actions.ts';
 import type { Me } from '../../protocol/schemas/foundation/credential.ts';
 import type { Host } from '../../protocol/schemas/foundation/host.ts';
 import { useItem } from './resource.ts';

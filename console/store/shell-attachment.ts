@@ -1,8 +1,8 @@
 import { signal } from '@preact/signals';
-import { PendingInput } from '../../protocol/pending-input.ts';
+import { PendingInput } from '../../protocol/inspection/pending-input.ts';
+import { ShellLink } from '../../protocol/inspection/shell-link.ts';
 import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import type { ShellTicket } from '../../protocol/schemas/inspection/shell.ts';
-import { ShellLink } from '../../protocol/shell-link.ts';
 
 import { call, newKey } from '../api/client.ts';
 import { isProblem, problemOf, unreachable } from '../api/problem.ts';

@@ -1,4 +1,4 @@
-import { containerOptions, type OptionName } from '../../protocol/container-options.ts';
+import { containerOptions, type OptionName } from '../../protocol/workloads/container-options.ts';
 import { language } from './text.ts';
 
 const zh: Readonly<Record<OptionName, string>> = {

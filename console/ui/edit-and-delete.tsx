@@ -1,5 +1,5 @@
 import type { ComponentChild } from 'preact';
-import type { AccessAction } from '../../protocol/actions.ts';
+import type { AccessAction } from '../../protocol/foundation/actions.ts';
 import { t } from '../text/text.ts';
 import { ConfirmDialog } from './confirm-dialog.tsx';
 import { openDialog } from './dialog.tsx';

@@ -1,9 +1,9 @@
 import type { ComponentChildren } from 'preact';
-import { maintenanceOf } from '../../protocol/maintenance-of.ts';
-import { isJob } from '../../protocol/run-state.ts';
+import { maintenanceOf } from '../../protocol/foundation/maintenance-of.ts';
 import type { Health } from '../../protocol/schemas/foundation/health.ts';
 import type { Host } from '../../protocol/schemas/foundation/host.ts';
 import type { AppItem } from '../../protocol/schemas/workloads/app.ts';
+import { isJob } from '../../protocol/workloads/run-state.ts';
 import { appChange, healthState } from '../format/state.ts';
 import { t } from '../text/text.ts';
 import { Badge, Status } from './status.tsx';

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { AccessAction } from '../../protocol/actions.ts';
+import type { AccessAction } from '../../protocol/foundation/actions.ts';
 import { can, me } from '../store/permissions.ts';
 
 interface Props {

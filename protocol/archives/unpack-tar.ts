@@ -1,6 +1,6 @@
 import type { Extract, Header } from 'tar-stream';
-import { ByteReader } from '../byte-reader.ts';
 import { ShoalError } from '../errors.ts';
+import { ByteReader } from '../foundation/byte-reader.ts';
 import { limits } from '../limits.ts';
 import { msg } from '../messages/message.ts';
 import { formatBytes } from '../units.ts';

@@ -1,10 +1,10 @@
+import { isLogFilePath } from '../inspection/log-sources.ts';
 import { limits } from '../limits.ts';
-import { isLogFilePath } from '../log-sources.ts';
 import { msg } from '../messages/message.ts';
-import { priorities } from '../priority.ts';
-import { readRole } from '../role-settings.ts';
 import type { StackApp, StackDocument, StackNotice } from '../schemas/stacks/stack-document.ts';
 import type { RoleSpec } from '../schemas/workloads/version.ts';
+import { priorities } from '../workloads/priority.ts';
+import { readRole } from '../workloads/role-settings.ts';
 import { type AccessRules, findAccessRules } from './mapping/access-rules.ts';
 import { groupApps, isDisabled, mapDependencies, mapRestartRules, mapRetries } from './mapping/apps.ts';
 import { checkAccess } from './mapping/check-access.ts';

@@ -1,6 +1,6 @@
-import { secretSetupOf } from '../build-inputs.ts';
+import { shellQuote } from '../foundation/shell-quote.ts';
 import type { Language } from '../schemas/stacks/build-detection.ts';
-import { shellQuote } from '../shell-quote.ts';
+import { secretSetupOf } from '../stacks/build-inputs.ts';
 
 /** The settings of a build that affect its generated Dockerfile. The recipe's schema has validated them. */
 export interface DetectOptions {

@@ -1,6 +1,6 @@
 import { ShoalError } from '../errors.ts';
+import { isName } from '../foundation/names.ts';
 import { msg } from '../messages/message.ts';
-import { isName } from '../names.ts';
 
 const PROCESSES_MAX = 16;
 const LINE_LENGTH_MAX = 4_096;

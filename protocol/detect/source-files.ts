@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { parse as parseToml } from 'smol-toml';
 import { type FileTree, resolvePath, type TreeEntry } from '../build-context/file-tree.ts';
-import { INSTALL_FILES } from '../build-inputs.ts';
 import { ShoalError } from '../errors.ts';
 import { msg } from '../messages/message.ts';
+import { INSTALL_FILES } from '../stacks/build-inputs.ts';
 
 /** The files near the root of a build context, by path. The text is empty for a file that detection does not read. */
 export type SourceFiles = ReadonlyMap<string, string>;

@@ -25,7 +25,8 @@ export function readHeader(text: string): ReadonlyMap<string, string> {
 /** Describes a template without parsing its YAML. */
 export function summarizeTemplate(library: string, name: string, text: string): TemplateSummary {
   const header = readHeader(text);
-  const [category, documentation = ''] = [header.get('category'), header.get('documentation')];
+  const category = header.get('category');
+  const documentation = header.get('documentation') ?? '';
   return {
     id: `${library}/${name}`,
     library,

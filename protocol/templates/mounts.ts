@@ -38,10 +38,12 @@ export function withoutContent(service: Node, files: Map<string, InlineFile>): N
   const convert = (mount: Node): Node => {
     if (!isMapping(mount))
       return typeof mount.value === 'string' ? { ...mount, value: withPlainSource(mount.value) } : mount;
-    const [written, content] = [withPlainSource(textOf(child(mount, 'source'))), child(mount, 'content')];
+    const written = withPlainSource(textOf(child(mount, 'source')));
+    const content = child(mount, 'content');
     const plain = withFields(mount, { content: undefined, is_directory: undefined, isDirectory: undefined });
     if (content === undefined || content.value === null) return withFields(plain, { source: written || undefined });
-    const [wanted, text] = [posix.normalize(written), textOf(content)];
+    const wanted = posix.normalize(written);
+    const text = textOf(content);
     const isFree = isPlainPath(wanted) && (files.get(wanted)?.text ?? text) === text;
     const path = isFree ? wanted : `files/${hashedName(`${mount.at.key.slice(0, PATH_LENGTH_MAX)} ${written}`)}`;
     const mode = child(mount, 'mode')?.value ?? DEFAULT_MODE;

@@ -3,8 +3,8 @@ import { LoadError } from '../compose/loader/load-error.ts';
 import { child, itemsOf, mapChildren, type Node, textOf, update } from '../compose/loader/tree.ts';
 import { limits } from '../limits.ts';
 import { msg } from '../messages/message.ts';
-import { isPathPrefix } from '../route-syntax.ts';
 import type { TemplateSite } from '../schemas/stacks/template.ts';
+import { isPathPrefix } from '../traffic/route-syntax.ts';
 import { parseAddressVariable } from './magic-variables.ts';
 import { environmentOf, type Reference } from './variables.ts';
 

@@ -1,4 +1,4 @@
-import { findEngine } from '../database-engines.ts';
+import { findEngine } from '../data/database-engines.ts';
 import { type Message, msg } from '../messages/message.ts';
 
 /** Says that the template `NAME` or `LIBRARY/NAME` does not exist. If the name is a database engine, it points to `shoal db`. */

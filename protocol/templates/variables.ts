@@ -29,7 +29,8 @@ function rewriteText(text: string, at: SourceLocation, rewrite: Rewrite, context
   checkDepth(depth, at);
   context.spend('characters', text.length, at);
   const start = /\$(?:\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(:?[-+?]|(?=\})))/g;
-  let [result, position] = ['', 0];
+  let result = '';
+  let position = 0;
   for (let match = start.exec(text); match !== null; match = start.exec(text)) {
     const [, plain, name = plain, operator = ''] = match;
     if (name === undefined) continue;

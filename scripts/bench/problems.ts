@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { PROBATION_MS } from '../../protocol/deploy-history.ts';
 import type { Host } from '../../protocol/schemas/foundation/host.ts';
+import { PROBATION_MS } from '../../protocol/stacks/deploy-history.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { FAULTS, type Fault } from './lib/problems/faults.ts';
 import { composeFile, startTestbed } from './lib/problems/testbed.ts';

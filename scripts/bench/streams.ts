@@ -1,8 +1,8 @@
 import { type ClientRequest, type IncomingMessage, request } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
+import { decodeShellFrame, encodeShellFrame } from '../../protocol/inspection/shell-frames.ts';
 import type { Container } from '../../protocol/schemas/foundation/host.ts';
 import type { ShellTicket } from '../../protocol/schemas/inspection/shell.ts';
-import { decodeShellFrame, encodeShellFrame } from '../../protocol/shell-frames.ts';
 import { openApiProxy } from '../../test/framework/api-proxy.ts';
 import { containersOf, deleteApp, deployed } from '../../test/framework/deploys.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { APPROVAL_FIELD } from '../../protocol/approvals.ts';
+import { APPROVAL_FIELD } from '../../protocol/foundation/approvals.ts';
 import type { Generated } from '../generate.ts';
 
 /** The subset of JSON Schema that the API's routes use. */

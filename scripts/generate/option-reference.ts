@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { containerOptions } from '../../protocol/container-options.ts';
-import { shorthands } from '../../protocol/spec-shorthands.ts';
+import { containerOptions } from '../../protocol/workloads/container-options.ts';
+import { shorthands } from '../../protocol/workloads/spec-shorthands.ts';
 import type { Generated } from '../generate.ts';
 
 const PATH = 'docs/reference/spec-file.md';

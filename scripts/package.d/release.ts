@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
-import { FEATURES } from '../../protocol/features.ts';
+import { FEATURES } from '../../protocol/foundation/features.ts';
 import { bundleAgent, bundlePage, ROOT, replaceFile } from './bundle.ts';
 import { bundledComponents, type Component, describeContents, readManifest, SBOM_FILE } from './components.ts';
 import { archive, checksums, copy, listFiles, writeJson } from './files.ts';

@@ -10,10 +10,10 @@ const root = join(import.meta.dirname, '../..');
 
 /** The parts of the product, and where each keeps a folder for every area. A file belongs to the first part that contains it. */
 const PARTS = [
-  { name: 'cli', folder: 'agent/cli/', areasIn: 'agent/cli/commands/' },
-  { name: 'agent', folder: 'agent/', areasIn: 'agent/' },
-  { name: 'protocol', folder: 'protocol/', areasIn: 'protocol/schemas/' },
-  { name: 'console', folder: 'console/', areasIn: 'console/screens/' },
+  { name: 'cli', folder: 'agent/cli/', areasIn: ['agent/cli/commands/'] },
+  { name: 'agent', folder: 'agent/', areasIn: ['agent/'] },
+  { name: 'protocol', folder: 'protocol/', areasIn: ['protocol/', 'protocol/schemas/'] },
+  { name: 'console', folder: 'console/', areasIn: ['console/screens/'] },
 ] as const;
 
 /** Documents, data and pictures are not code. */
@@ -44,7 +44,8 @@ function linesByArea(sources: readonly Source[]) {
   const placed = sources.map((source) => {
     const part = PARTS.find(({ folder }) => source.path.startsWith(folder));
     assert(part);
-    const area = areas.find((name) => source.path.startsWith(`${part.areasIn}${name}/`)) ?? 'shared';
+    const isInArea = (name: string) => part.areasIn.some((folder) => source.path.startsWith(`${folder}${name}/`));
+    const area = areas.find(isInArea) ?? 'shared';
     return { ...source, part: part.name, area };
   });
   return [...areas, 'shared'].map((area) => {

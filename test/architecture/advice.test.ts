@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { apiMessages } from '../../console/text/zh/api/index.ts';
+import { problemKinds } from '../../protocol/health/problem-kinds.ts';
 import { english } from '../../protocol/messages/english.ts';
-import { problemKinds } from '../../protocol/problem-kinds.ts';
 import { readCli } from './cli-texts.ts';
 
 const { program, commands, texts } = await readCli();

@@ -4,11 +4,11 @@ import { parseSync, Visitor } from 'vite';
 import { describe, expect, it } from 'vitest';
 import { commonTexts } from '../../console/text/resource-text.ts';
 import { zhResources } from '../../console/text/zh/resources.ts';
-import { containerOptions } from '../../protocol/container-options.ts';
 import { capitalize } from '../../protocol/resources/columns.ts';
 import { pluralOf } from '../../protocol/resources/resource.ts';
 import { resourceKinds } from '../../protocol/schemas/resource-kinds.ts';
-import { splitCommand } from '../../protocol/split-command.ts';
+import { containerOptions } from '../../protocol/workloads/container-options.ts';
+import { splitCommand } from '../../protocol/workloads/split-command.ts';
 import { complaintAbout } from '../framework/command-lines.ts';
 import { root } from './import-graph.ts';
 

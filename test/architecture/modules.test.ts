@@ -63,6 +63,20 @@ describe('areas', () => {
   });
 });
 
+describe('protocol/', () => {
+  it('has loose files only for what all areas use', () => {
+    expect(globSync('*.ts', { cwd: join(root, 'protocol') }).sort()).toEqual([
+      'api-client.ts',
+      'digest.ts',
+      'errors.ts',
+      'ids.ts',
+      'limits.ts',
+      'units.ts',
+      'version.ts',
+    ]);
+  });
+});
+
 describe('modules', () => {
   it('are all listed in the module order', () => {
     expect([...new Set(sourcesIn('agent').map(moduleOf))].sort()).toEqual([...moduleOrder, 'cli'].sort());

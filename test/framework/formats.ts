@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { TSchema } from 'typebox';
 import { recordKinds } from '../../agent/daemon/modules.ts';
-import { FEATURES, featureOf } from '../../protocol/features.ts';
+import { FEATURES, featureOf } from '../../protocol/foundation/features.ts';
 import { Command } from '../../protocol/schemas/commands.ts';
 
 type Fingerprints = Readonly<Record<string, string | undefined>>;

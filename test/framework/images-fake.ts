@@ -11,7 +11,7 @@ import {
 import type { ImageUser, ResolvedImage } from '../../agent/workloads/apps/api.ts';
 import { type Digest, isDigest } from '../../protocol/digest.ts';
 import type { ShoalError } from '../../protocol/errors.ts';
-import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
+import { namespaceOf, upstreamOf } from '../../protocol/images/image-reference.ts';
 import type {
   BlobLocation,
   HostImageUsage,

@@ -44,12 +44,12 @@ import { FakeMountFiles } from '../../agent/workloads/runtime/mount-files-fake.t
 import { FakeProber } from '../../agent/workloads/runtime/prober-fake.ts';
 import { FakeSecretFiles } from '../../agent/workloads/secrets/secret-files-fake.ts';
 import { packContext } from '../../protocol/build-context/pack-context.ts';
-import { FEATURES } from '../../protocol/features.ts';
+import { FEATURES } from '../../protocol/foundation/features.ts';
+import { parseJoinToken } from '../../protocol/foundation/token.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { verbatim } from '../../protocol/messages/message.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { Operation } from '../../protocol/schemas/foundation/operation.ts';
-import { parseJoinToken } from '../../protocol/token.ts';
 import { PROTOCOL_VERSION } from '../../protocol/version.ts';
 import { AgentProcess } from './agent-process.ts';
 import { FakeDisk } from './disk-fake.ts';

@@ -12,10 +12,10 @@ import type {
 import { createRecordValidator } from '../../agent/foundation/catalog/record-validator.ts';
 import { operationRecords } from '../../agent/foundation/catalog/records.ts';
 import { appRecords } from '../../agent/workloads/apps/records.ts';
-import { extrasOf } from '../../protocol/extra-containers.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { VersionSpec } from '../../protocol/schemas/workloads/version.ts';
+import { extrasOf } from '../../protocol/workloads/extra-containers.ts';
 
 const hostIds = ['a', 'b', 'c'].map((tail) => `12D3KooWhost${'1'.repeat(30)}${tail}` as HostId);
 export const [hostA, hostB, hostC] = hostIds as [HostId, HostId, HostId];

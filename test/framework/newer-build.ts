@@ -2,13 +2,13 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import type { assemble } from '../../agent/daemon/assemble.ts';
-import { requiresFeature } from '../../protocol/features.ts';
+import { requiresFeature } from '../../protocol/foundation/features.ts';
 
 const root = join(import.meta.dirname, '../..');
 
 /** What the next release might add: the feature `colours` with the spec field `colour`, and the record kind `notes`. */
 const insertions: Readonly<Record<string, readonly [after: RegExp, text: string]>> = {
-  'protocol/features.ts': [/FEATURES.* = \[/g, "'colours',"],
+  'protocol/foundation/features.ts': [/FEATURES.* = \[/g, "'colours',"],
   'protocol/schemas/workloads/version.ts': [
     /\.\.\.MainSpec\.properties,/g,
     `colour: Type.Optional(Type.String(${JSON.stringify(requiresFeature('colours'))})),`,

@@ -1,6 +1,6 @@
 import type { ResourcesApi } from '../../agent/foundation/resources/api.ts';
 import { encryptSecret } from '../../agent/foundation/resources/secrets.ts';
-import { actionOf } from '../../protocol/actions.ts';
+import { actionOf } from '../../protocol/foundation/actions.ts';
 import type { ResourceId, ResourceKind, TypeOf } from '../../protocol/resources/resource.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import { notificationChannels } from '../../protocol/schemas/health/notification.ts';

@@ -1,5 +1,5 @@
+import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../protocol/inspection/shell-frames.ts';
 import type { ShellTicket } from '../../protocol/schemas/inspection/shell.ts';
-import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../protocol/shell-frames.ts';
 
 /** A client attached to a shell. */
 export interface ShellViewer {

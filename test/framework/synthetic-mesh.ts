@@ -10,11 +10,11 @@ import { readAllocation } from '../../agent/traffic/ingress/floating/core/alloca
 import { describeAddresses } from '../../agent/traffic/ingress/floating/core/holders.ts';
 import type { ContainerId, HostId, OperationId } from '../../protocol/ids.ts';
 import { ulid } from '../../protocol/ids.ts';
+import { encodeShellFrame } from '../../protocol/inspection/shell-frames.ts';
 import type { Container, Host } from '../../protocol/schemas/foundation/host.ts';
 import type { AppOperationRecord } from '../../protocol/schemas/foundation/operation.ts';
 import type { LogEntry, LogLine } from '../../protocol/schemas/inspection/logs.ts';
 import type { CapacityRequest, CapacityResponse } from '../../protocol/schemas/workloads/capacity.ts';
-import { encodeShellFrame } from '../../protocol/shell-frames.ts';
 import { formatBytesRoundedDown } from '../../protocol/units.ts';
 import { FakePlatform } from './platform-fake.ts';
 import { sampleAccessLog } from './synthetic-access-log.ts';

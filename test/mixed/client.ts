@@ -10,7 +10,7 @@ import {
   type UntypedRequest,
 } from '../../protocol/api-client.ts';
 import type { Problem } from '../../protocol/schemas/foundation/common.ts';
-import { TEAM_HEADER } from '../../protocol/team-values.ts';
+import { TEAM_HEADER } from '../../protocol/tenancy/team-values.ts';
 import type { Approval } from './checks/given-rights.ts';
 import { checkResponse } from './checks/responses.ts';
 import type { Changes } from './intent/changes.ts';

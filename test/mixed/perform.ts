@@ -1,4 +1,4 @@
-import { unapprovedNeedsOf } from '../../protocol/approvals.ts';
+import { unapprovedNeedsOf } from '../../protocol/foundation/approvals.ts';
 import type { Intent } from './actions/action.ts';
 import { checkDryRun } from './checks/dry-runs.ts';
 import { type Client, isAccepted, isRefused, kindOf, type Reply } from './client.ts';

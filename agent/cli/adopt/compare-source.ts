@@ -2,8 +2,8 @@ import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { appNameOf, sidecarNameOf } from '../../../protocol/compose/mapping/names.ts';
 import type { LoadedSource } from '../../../protocol/compose/source/load-source.ts';
-import { extrasOf } from '../../../protocol/extra-containers.ts';
 import type { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
+import { extrasOf } from '../../../protocol/workloads/extra-containers.ts';
 import type { Config, DockerHost } from './docker-host.ts';
 import type { Data } from './mounts.ts';
 import { isAnonymous, type Project, type Service } from './projects.ts';
@@ -81,15 +81,14 @@ export function findDifference(
   );
   if (added) return `${added} has no container`;
   for (const service of project.services) {
-    const [own, actual] = [containerOf(document, service), running && containerOf(running, service)];
+    const own = containerOf(document, service);
+    const actual = running && containerOf(running, service);
     if (own === undefined) return `they have no service ${service.key}`;
     if (actual === undefined) continue;
     const image = host.images.get(service.containers[0].Image)?.Config;
     const isBuilt = builds.some((build) => build.image === own.spec.image.replace(/@.*/, ''));
-    const [{ published, ...ours }, { published: open, ...theirs }] = [
-      essentialsOf(own, image, isBuilt),
-      essentialsOf(actual, image, isBuilt),
-    ];
+    const { published, ...ours } = essentialsOf(own, image, isBuilt);
+    const { published: open, ...theirs } = essentialsOf(actual, image, isBuilt);
     const [key] = Object.entries(ours).find(([name, value]) => !isDeepStrictEqual(value, Object(theirs)[name])) ?? [];
     if (key ?? published.some((port) => !open.includes(port)))
       return `the ${key ?? 'ports'} of ${service.key} has changed`;

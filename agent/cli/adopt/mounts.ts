@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { posix } from 'node:path';
-import { isSystemPath, overlaps } from '../../../protocol/system-paths.ts';
+import { isSystemPath, overlaps } from '../../../protocol/workloads/system-paths.ts';
 import { diskFiles } from '../disk-files.ts';
 import type { Container, DockerHost, Mount, Volume } from './docker-host.ts';
 import type { Project, Service } from './projects.ts';

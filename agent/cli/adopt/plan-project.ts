@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
-import { MAIN } from '../../../protocol/extra-containers.ts';
-import { parseImageReference } from '../../../protocol/image-reference.ts';
-import { formatRoute } from '../../../protocol/route-syntax.ts';
+import { parseImageReference } from '../../../protocol/images/image-reference.ts';
 import type { AdoptionRequest } from '../../../protocol/schemas/fleet/adoption.ts';
 import type { StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
+import { formatRoute } from '../../../protocol/traffic/route-syntax.ts';
+import { MAIN } from '../../../protocol/workloads/extra-containers.ts';
 import { diskFiles } from '../disk-files.ts';
 import { chooseSource, type Source, type SourceOptions } from './choose-source.ts';
 import { containerOf } from './compare-source.ts';

@@ -118,7 +118,8 @@ function singleProjectsOf(containers: readonly Container[]): Map<Container, stri
   const names = new Map(containers.map((container) => [container, container.Name]));
   for (const container of containers)
     for (const used of usedBy(container, containers)) {
-      const [from, to = ''] = [names.get(used), names.get(container)];
+      const from = names.get(used);
+      const to = names.get(container) ?? '';
       for (const [each, name] of names) if (name === from) names.set(each, to);
     }
   return names;

@@ -1,5 +1,5 @@
 import type { ProjectFiles } from '../../../protocol/compose/project.ts';
-import { isDnsName } from '../../../protocol/route-syntax.ts';
+import { isDnsName } from '../../../protocol/traffic/route-syntax.ts';
 import { parse } from '../yaml.ts';
 import type { DockerHost, Labels } from './docker-host.ts';
 

@@ -1,5 +1,5 @@
 import { hashedName, projectNameOf } from '../../../protocol/compose/mapping/names.ts';
-import { isRepository } from '../../../protocol/image-reference.ts';
+import { isRepository } from '../../../protocol/images/image-reference.ts';
 import type { AdoptionRequest } from '../../../protocol/schemas/fleet/adoption.ts';
 import type { Session } from '../session.ts';
 import { pushLocalImage } from '../stack/build-locally.ts';

@@ -1,4 +1,4 @@
-import { engineOfImage } from '../../../protocol/database-engines.ts';
+import { engineOfImage } from '../../../protocol/data/database-engines.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Adoption } from '../../../protocol/schemas/fleet/adoption.ts';
@@ -43,7 +43,8 @@ export async function runAdopt(session: Session, flags: AdoptFlags, name: string
   if (name === undefined && (flags.as ?? flags.from ?? flags.route))
     throw usageError('--as, --from and --route need the name of a project', 'to list the projects: shoal adopt');
   const settings = hostSettings(session.io.env);
-  const [socket, ownName] = [dockerSocketOf(settings), settings.SHOAL_NAME];
+  const socket = dockerSocketOf(settings);
+  const ownName = settings.SHOAL_NAME;
   const member = await api.call('getMesh');
   if (ownName !== undefined && ownName !== member.hostName)
     throw usageError(
@@ -175,7 +176,8 @@ async function endAdoption(
     });
   const { stack, hostName } = adoption;
   const names = adoption.containers.join(', ');
-  const [api, request] = [await session.api(), { params: { stack } }];
+  const api = await session.api();
+  const request = { params: { stack } };
   await confirm(
     session,
     flags,

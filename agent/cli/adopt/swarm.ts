@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { compact } from '../../../protocol/compose/mapping/compact.ts';
 import type { ProjectFiles } from '../../../protocol/compose/project.ts';
-import { isSystemPath } from '../../../protocol/system-paths.ts';
+import { isSystemPath } from '../../../protocol/workloads/system-paths.ts';
 import {
   type Container,
   type DockerHost,

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { compact } from '../../../protocol/compose/mapping/compact.ts';
 import type { ProjectFiles } from '../../../protocol/compose/project.ts';
-import { formatVariable } from '../../../protocol/exported-files.ts';
-import { mayBeSecret } from '../../../protocol/looks-secret.ts';
-import { overlaps } from '../../../protocol/system-paths.ts';
+import { formatVariable } from '../../../protocol/stacks/exported-files.ts';
+import { mayBeSecret } from '../../../protocol/stacks/looks-secret.ts';
+import { overlaps } from '../../../protocol/workloads/system-paths.ts';
 import { stringify } from '../yaml.ts';
 import type { DockerHost, Network } from './docker-host.ts';
 import { type Data, isIn } from './mounts.ts';

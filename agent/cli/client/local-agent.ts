@@ -1,6 +1,6 @@
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isUnderLocalhost } from '../../../protocol/localhost.ts';
+import { isUnderLocalhost } from '../../../protocol/foundation/localhost.ts';
 import { hostSettings, localApiUrl } from './host-settings.ts';
 
 const LOCALHOST = ['127.0.0.1', 'localhost', '[::1]'];

@@ -1,5 +1,5 @@
 import type { LookupFunction } from 'node:net';
-import { isUnderLocalhost } from '../../../protocol/localhost.ts';
+import { isUnderLocalhost } from '../../../protocol/foundation/localhost.ts';
 
 const LOOPBACK = { address: '127.0.0.1', family: 4 };
 

@@ -1,4 +1,4 @@
-import { publicOrigin } from '../../../protocol/public-origin.ts';
+import { publicOrigin } from '../../../protocol/traffic/public-origin.ts';
 import type { Api } from './api.ts';
 
 /** Returns the URL at which other machines reach the API and the console. */

@@ -1,6 +1,6 @@
-import { staleReason } from '../../../protocol/container-status.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { isAsleep } from '../../../protocol/sleep.ts';
+import { isAsleep } from '../../../protocol/stacks/sleep.ts';
+import { staleReason } from '../../../protocol/workloads/container-status.ts';
 import { ApiError, CliError, usageError } from '../cli-error.ts';
 import { type AppName, parseApp } from '../parse/values.ts';
 import type { Api } from './api.ts';

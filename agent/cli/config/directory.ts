@@ -13,8 +13,8 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { ExportedFile } from '../../../protocol/exported-files.ts';
 import { limits } from '../../../protocol/limits.ts';
+import type { ExportedFile } from '../../../protocol/stacks/exported-files.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { tooLong } from '../io.ts';
 import { readLocal, systemReason } from '../local-file.ts';
@@ -47,7 +47,8 @@ export function filesBelow(directory: string): Pick<Surroundings, 'read' | 'list
   function list(top: string) {
     if (!statSync(confine(root, top), { throwIfNoEntry: false })?.isDirectory())
       throw usageError(`${top} is not a directory`);
-    const [queue, found]: [string[], { path: string; isExecutable: boolean }[]] = [['.'], []];
+    const queue: string[] = ['.'];
+    const found: { path: string; isExecutable: boolean }[] = [];
     for (const path of queue) {
       const full = confine(root, posix.join(top, path));
       const stats = statSync(full, { throwIfNoEntry: false });
@@ -140,7 +141,8 @@ export function writeExport(
     }
     writeFileSync(manifest, `${[scope, ...files.map(({ path }) => path).sort()].join('\n')}\n`);
     for (const { path, content, mode: wanted } of files) {
-      const [full, mode] = [join(root, path), isPrivate ? wanted & 0o700 : wanted];
+      const full = join(root, path);
+      const mode = isPrivate ? wanted & 0o700 : wanted;
       mkdirSync(dirname(full), { recursive: true });
       writeFileSync(full, content, { mode });
       chmodSync(full, mode);

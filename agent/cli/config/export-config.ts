@@ -2,9 +2,9 @@ import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { Document, visit } from 'yaml';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { ExportedFile } from '../../../protocol/exported-files.ts';
-import { SUMMARY_PATH } from '../../../protocol/exported-files.ts';
 import { withoutUnit } from '../../../protocol/resources/notation.ts';
+import type { ExportedFile } from '../../../protocol/stacks/exported-files.ts';
+import { SUMMARY_PATH } from '../../../protocol/stacks/exported-files.ts';
 import { CliError } from '../cli-error.ts';
 import { type Kind, keysOf, STORED, type TextRule, titleOf, type Values } from './kind.ts';
 import { entryKinds } from './kinds/index.ts';
@@ -48,7 +48,9 @@ export interface Export {
 
 /** Reads everything that users have configured in a scope. */
 export async function readExport(mesh: Mesh, scope: Scope): Promise<Export> {
-  const [entries, omissions, incompleteStacks]: [Exported[], string[], string[]] = [[], [], []];
+  const entries: Exported[] = [];
+  const omissions: string[] = [];
+  const incompleteStacks: string[] = [];
   const hidden =
     scope === 'mesh' && mesh.me.role !== 'admin' ? ['whatever only mesh admins or other teams may read'] : [];
   for (const kind of entryKinds.filter(({ path }) => hasSection(scope, path.split('/')[0]))) {

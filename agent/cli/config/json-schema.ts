@@ -56,7 +56,8 @@ function fieldSchema(kind: Kind, schema: Schema, path: Path): object {
 }
 
 function schemaAt(path: string): object {
-  const [kind, keys] = [kindAt(path), keysAfter(path)];
+  const kind = kindAt(path);
+  const keys = keysAfter(path);
   const own = Object(kind && fieldSchema(kind, kind.schema, []));
   if (kind?.scalar) return own.properties[withoutUnit(kind.scalar)];
   if (keys.includes('*')) return { type: 'object', additionalProperties: schemaAt(`${path}/*`) };

@@ -1,6 +1,6 @@
 import type { Static, TSchema } from 'typebox';
-import type { AccessAction } from '../../../protocol/actions.ts';
 import type { RouteName } from '../../../protocol/api-client.ts';
+import type { AccessAction } from '../../../protocol/foundation/actions.ts';
 import { withoutUnit } from '../../../protocol/resources/notation.ts';
 import type { Push } from '../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackPlan } from '../../../protocol/schemas/stacks/git-stack-requests.ts';

@@ -1,5 +1,5 @@
 import type { ApiArgs, ApiItem, ApiResponse, CallRoute, ListRoute } from '../../../protocol/api-client.ts';
-import { namespaceOf } from '../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../protocol/images/image-reference.ts';
 import type { Stack, StackPart } from '../../../protocol/schemas/stacks/stack.ts';
 import type { OwnedKind } from '../../../protocol/schemas/tenancy/team.ts';
 import type { Team } from '../../../protocol/schemas/tenancy/team-requests.ts';

@@ -1,5 +1,5 @@
 import { exitCodes } from '../../../protocol/errors.ts';
-import { pointerKeys } from '../../../protocol/json-pointer.ts';
+import { pointerKeys } from '../../../protocol/foundation/json-pointer.ts';
 import type { StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
@@ -68,10 +68,8 @@ function compare({ kind, names, values: given }: Pick<Entry, 'kind' | 'names' | 
   const comparable = mapLeaves(written, (leaf, path) => (leaf !== null && storedAt(path) === STORED ? STORED : leaf));
   const { resets = {} } = kind;
   const omitted = live?.only ? {} : resets;
-  const [all, compared] = [
-    { ...omitted, ...written },
-    { ...omitted, ...comparable },
-  ];
+  const all = { ...omitted, ...written };
+  const compared = { ...omitted, ...comparable };
   const changed = Object.keys(all).filter((name) => !isSameSetting(compared[name], before?.[name] ?? resets[name]));
   const values = withoutStored(all);
   const change = Object.fromEntries(changed.map((name) => [name, values[name]]));
@@ -96,7 +94,8 @@ class Planner {
 
   async addEntry(entry: Entry, live: Live | undefined): Promise<void> {
     const { kind, names } = entry;
-    const [mesh, title] = [this.#mesh, titleOf(kind, names)];
+    const mesh = this.#mesh;
+    const title = titleOf(kind, names);
     const obstacle = await kind.obstacle?.(names, entry.values, mesh);
     if (obstacle !== undefined) return void this.notes.push(`${title} is skipped: ${obstacle}`);
     const missing = entry.unset.filter(
@@ -184,7 +183,8 @@ class Planner {
   /** Returns the step that prunes an entry which the files lack, or notes why it stays. */
   async removalOf(kind: Kind, live: Live): Promise<Step | undefined> {
     const { names, values: before, usedBy = [] } = live;
-    const [mesh, title] = [this.#mesh, titleOf(kind, names)];
+    const mesh = this.#mesh;
+    const title = titleOf(kind, names);
     const keep = (reason: string) => void this.notes.push(`${title} is not in the files, and ${reason}`);
     const { update, changed } = compare({ kind, names, values: {} }, live);
     if (kind.isImplicit && changed.length === 0) return undefined;
@@ -273,7 +273,8 @@ export async function planApply(api: Api, { scope: declared, entries }: Config, 
     }),
   );
   const parents = new Set(extras.flatMap(({ kind, keys }) => (kind.remove ? idOf(keys) : [])));
-  const [first, last]: [Step[], Step[]] = [[], []];
+  const first: Step[] = [];
+  const last: Step[] = [];
   for (const { kind, live, keys } of extras) {
     const goesWithParent = keys.some((_, length) => parents.has(idOf(keys.slice(0, length))));
     const step =

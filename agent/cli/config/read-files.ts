@@ -1,11 +1,11 @@
 import { posix } from 'node:path';
 import { Errors } from 'typebox/value';
 import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
-import { closestName } from '../../../protocol/closest-name.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { SUMMARY_PATH } from '../../../protocol/exported-files.ts';
-import { pointerKeys } from '../../../protocol/json-pointer.ts';
+import { closestName } from '../../../protocol/foundation/closest-name.ts';
+import { pointerKeys } from '../../../protocol/foundation/json-pointer.ts';
 import { withoutUnit } from '../../../protocol/resources/notation.ts';
+import { SUMMARY_PATH } from '../../../protocol/stacks/exported-files.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { count, printable } from '../view/format.ts';
 import { type Kind, keysOf, STORED, type TextRule, type Values } from './kind.ts';
@@ -89,7 +89,8 @@ class FileReader {
   }
 
   #locate(path: Path): string {
-    let [node, offset] = [this.#contents, 0];
+    let node = this.#contents;
+    let offset = 0;
     for (const key of path) {
       const pair = isMap(node) ? node.items.find((each) => isScalar(each.key) && each.key.value === key) : undefined;
       node = isSeq(node) ? node.items[Number(key)] : pair?.value;
@@ -136,7 +137,8 @@ class FileReader {
 
   /** @param pattern the path with `*` in place of names */
   #visit(value: unknown, path: readonly string[], pattern: string, names: readonly string[]): undefined {
-    const [kind, keys] = [kindAt(pattern), keysAfter(pattern)];
+    const kind = kindAt(pattern);
+    const keys = keysAfter(pattern);
     const [nameError] = kind?.name && pattern.endsWith('*') ? Errors(kind.name, names.at(-1)) : [];
     if (nameError) return this.#fail(path, `invalid name: ${Object(kind?.name).description ?? nameError.message}`);
     if (kind?.scalar) return this.#addEntry(kind, names, { [kind.scalar]: value }, path);

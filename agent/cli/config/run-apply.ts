@@ -1,8 +1,8 @@
 import { formatNotice } from '../../../protocol/compose/format-notice.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import { withoutUnit } from '../../../protocol/resources/notation.ts';
 import type { FieldChange } from '../../../protocol/schemas/stacks/stack-review.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import { canAsk, isAgreed } from '../ask.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { confirm } from '../flags/confirm.ts';
@@ -61,14 +61,16 @@ function textsOf({ kind }: Step, values: Values = {}): Map<string, string> {
 /** Lists the fields that a step changes, without the value of any secret or variable. */
 function changesOf(step: Step): FieldChange[] {
   if (step.kind === sourceKind) return step.changed.map((field) => ({ field }));
-  const [before, after] = [textsOf(step, step.before), textsOf(step, step.after)];
+  const before = textsOf(step, step.before);
+  const after = textsOf(step, step.after);
   const show = (field: string, text: string | undefined) =>
     text?.includes('\0') || (text && FREE_TEXTS.test(field))
       ? HIDDEN
       : text?.replace(/\/\/[^/\s]*@/g, `//${HIDDEN}@`).slice(0, TEXT_LENGTH_MAX);
   const changed = step.changed.map(withoutUnit);
   return [...new Set([...after.keys(), ...before.keys()])].flatMap((field) => {
-    const [from, to] = [before.get(field), after.get(field)];
+    const from = before.get(field);
+    const to = after.get(field);
     if (from === to || to === `\0${STORED}` || !changed.includes(field.split('.')[0] ?? '')) return [];
     return { field, ...withoutUndefined({ from: show(field, from), to: show(field, to) }) };
   });
@@ -157,7 +159,8 @@ async function runSteps(session: Session, steps: readonly Step[], runner: Runner
     } catch (error) {
       if (!(error instanceof CliError) && !session.signal.aborted) throw error;
       const cause = error instanceof CliError ? error : new CliError(exitCodes.timedOut, '--timeout expired');
-      const [applied, notApplied] = [steps.slice(0, index).map(summaryOf), steps.slice(index + 1).map(summaryOf)];
+      const applied = steps.slice(0, index).map(summaryOf);
+      const notApplied = steps.slice(index + 1).map(summaryOf);
       if (session.options.json)
         session.jsonLine({ applied, failed: summaryOf(step), notApplied, error: cause.message });
       throw new CliError(

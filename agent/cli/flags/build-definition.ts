@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import { type BuildSettings, settingsOf, specOf } from '../../../protocol/build-settings.ts';
-import { buildOptionsOf } from '../../../protocol/build-summary.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { BuildDefinitionSpec } from '../../../protocol/schemas/stacks/build-definition.ts';
+import { type BuildSettings, settingsOf, specOf } from '../../../protocol/stacks/build-settings.ts';
+import { buildOptionsOf } from '../../../protocol/stacks/build-summary.ts';
 import { usageError } from '../cli-error.ts';
 import { readLocal } from '../local-file.ts';
 import {

@@ -4,7 +4,7 @@ import {
   containerOptions,
   type OptionName,
   optionNames,
-} from '../../../protocol/container-options.ts';
+} from '../../../protocol/workloads/container-options.ts';
 import { parseMemory, wholeNumber } from '../parse/values.ts';
 import { option, repeatable } from './option.ts';
 

@@ -1,8 +1,8 @@
 import { Command, CommanderError, type Option } from 'commander';
-import { optionNames } from '../../../protocol/container-options.ts';
-import { extraFields, extrasOf } from '../../../protocol/extra-containers.ts';
 import { ExtraSpec } from '../../../protocol/schemas/workloads/version.ts';
-import { splitCommand } from '../../../protocol/split-command.ts';
+import { optionNames } from '../../../protocol/workloads/container-options.ts';
+import { extraFields, extrasOf } from '../../../protocol/workloads/extra-containers.ts';
+import { splitCommand } from '../../../protocol/workloads/split-command.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { type DraftSpec, type SpecFlags, type SpecSources, specFromFlags } from '../parse/spec.ts';
 import { flagNameOf } from './container-options.ts';

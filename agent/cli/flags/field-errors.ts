@@ -1,11 +1,11 @@
 import type { Command, Option } from 'commander';
-import { settingAt, settingErrors } from '../../../protocol/build-settings.ts';
-import { closestName } from '../../../protocol/closest-name.ts';
-import { optionNames } from '../../../protocol/container-options.ts';
-import { pointerKeys } from '../../../protocol/json-pointer.ts';
+import { closestName } from '../../../protocol/foundation/closest-name.ts';
+import { pointerKeys } from '../../../protocol/foundation/json-pointer.ts';
 import { formatMessage, fromDetail } from '../../../protocol/messages/message.ts';
 import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
+import { settingAt, settingErrors } from '../../../protocol/stacks/build-settings.ts';
 import { formatDuration, writeBytes, writeCores, writeDuration } from '../../../protocol/units.ts';
+import { optionNames } from '../../../protocol/workloads/container-options.ts';
 import { CliError } from '../cli-error.ts';
 import { flagNameOf } from './container-options.ts';
 

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { FORK_LIMITS, type ForkLimit } from '../../../protocol/fork-limits.ts';
+import { FORK_LIMITS, type ForkLimit } from '../../../protocol/data/fork-limits.ts';
 import { usageError } from '../cli-error.ts';
 import { parseDuration } from '../parse/values.ts';
 import { option, repeatable } from './option.ts';

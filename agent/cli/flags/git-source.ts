@@ -5,7 +5,7 @@ import {
   type LoginSettings,
   SETTING_EXAMPLES,
   unreadableSettings,
-} from '../../../protocol/build-settings.ts';
+} from '../../../protocol/stacks/build-settings.ts';
 import { usageError } from '../cli-error.ts';
 
 export const buildMemoryOption = () =>

@@ -71,7 +71,8 @@ export async function readKeys(
   if (address.startsWith('sftp:')) {
     if ((flags.accessKeyId ?? flags.secretKeyFile ?? flags.region ?? flags.caFile) !== undefined)
       throw usageError('--access-key-id, --secret-key-file, --region and --ca-file are only for S3');
-    const [file, hostKey] = [flags.sshKeyFile ?? env.SHOAL_SSH_KEY_FILE, flags.hostKey ?? env.SHOAL_SSH_HOST_KEY];
+    const file = flags.sshKeyFile ?? env.SHOAL_SSH_KEY_FILE;
+    const hostKey = flags.hostKey ?? env.SHOAL_SSH_HOST_KEY;
     if (!file) throw usageError('a private SSH key is required', 'use --ssh-key-file FILE, or set SHOAL_SSH_KEY_FILE');
     return {
       address,
@@ -87,7 +88,8 @@ export async function readKeys(
     ? (await read(flags.secretKeyFile)).trim()
     : env.AWS_SECRET_ACCESS_KEY ||
       (await prompt('secret key', 'use --secret-key-file FILE, or set AWS_SECRET_ACCESS_KEY', true));
-  const [region, caFile] = [flags.region ?? env.AWS_DEFAULT_REGION, flags.caFile ?? caFileOf(session)];
+  const region = flags.region ?? env.AWS_DEFAULT_REGION;
+  const caFile = flags.caFile ?? caFileOf(session);
   return {
     address,
     accessKeyId,

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { formatMessage } from '../../../protocol/messages/message.ts';
-import { readUser } from '../../../protocol/policy-settings.ts';
 import type { BasicAuthUser, RoutePolicy } from '../../../protocol/schemas/traffic/route-policy.ts';
+import { readUser } from '../../../protocol/traffic/policy-settings.ts';
 import { ask, canAsk } from '../ask.ts';
 import { usageError } from '../cli-error.ts';
 import { readInput } from '../io.ts';

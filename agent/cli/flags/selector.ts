@@ -1,8 +1,13 @@
 import { type Command, Option } from 'commander';
-import { type AppResult, DEFAULT_PARALLEL, plannedResult, runBulkAction } from '../../../protocol/bulk-action.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { BulkAction } from '../../../protocol/schemas/workloads/app-selection.ts';
+import {
+  type AppResult,
+  DEFAULT_PARALLEL,
+  plannedResult,
+  runBulkAction,
+} from '../../../protocol/workloads/bulk-action.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { flagName } from '../parse/route.ts';
 import { wholeNumber } from '../parse/values.ts';

@@ -1,4 +1,4 @@
-import { parseSleepAfter } from '../../../protocol/sleep.ts';
+import { parseSleepAfter } from '../../../protocol/stacks/sleep.ts';
 import { usageError } from '../cli-error.ts';
 import { option } from './option.ts';
 

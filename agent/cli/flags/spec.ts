@@ -1,8 +1,8 @@
 import { dirname, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { limits } from '../../../protocol/limits.ts';
-import { priorities } from '../../../protocol/priority.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { priorities } from '../../../protocol/workloads/priority.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { readFileOrDirectory } from '../local-directory.ts';

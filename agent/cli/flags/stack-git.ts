@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { GIT_SETTING_NAMES, type GitFields } from '../../../protocol/build-settings.ts';
+import { GIT_SETTING_NAMES, type GitFields } from '../../../protocol/stacks/build-settings.ts';
 import { withBuildHostFlags, withGitSourceFlags } from './git-source.ts';
 import { repeatable } from './option.ts';
 import type { StackDeployFlags } from './stack.ts';

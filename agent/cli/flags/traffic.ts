@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { newVersionPercent } from '../../../protocol/rollout-phase.ts';
 import type { CanaryTraffic, Rollout } from '../../../protocol/schemas/workloads/rollout.ts';
+import { newVersionPercent } from '../../../protocol/workloads/rollout-phase.ts';
 import { wholeNumber } from '../parse/values.ts';
 import { option } from './option.ts';
 

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { namedFirst, sitesFirst, urlToOpen } from '../../../protocol/main-url.ts';
 import type { Route } from '../../../protocol/schemas/traffic/route.ts';
+import { namedFirst, sitesFirst, urlToOpen } from '../../../protocol/stacks/main-url.ts';
 
 export interface VerboseFlag {
   readonly verbose?: boolean;

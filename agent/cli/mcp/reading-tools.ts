@@ -178,7 +178,8 @@ export const readingTools: readonly Tool[] = [
 
 /** Follows the latest operation of a stack, which others may have started. A push builds its images before the stack has one. */
 async function watchLatest(session: Session, stack: string): Promise<void> {
-  const [api, params] = [await session.api(), { stack }];
+  const api = await session.api();
+  const params = { stack };
   const { operationId, git } = await api.call('getStack', { params });
   const push = git?.push;
   const id = push && !push.finishedAt ? push.id : operationId;

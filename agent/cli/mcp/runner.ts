@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { Restriction } from '../../../protocol/restriction.ts';
+import type { Restriction } from '../../../protocol/foundation/restriction.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import type { Io } from '../io.ts';
 import { Session } from '../session.ts';
@@ -74,7 +74,8 @@ export class Output {
 
   /** Returns and forgets what was written since the last call. `narrow` says how to get less. */
   take(narrow: string): Pick<Answer, 'output' | 'next'> {
-    const [lines, omitted] = [this.#lines, this.#omitted];
+    const lines = this.#lines;
+    const omitted = this.#omitted;
     if (omitted > 0) lines.splice(this.#headLines, 0, `[${omitted} lines are left out]`);
     this.#lines = [];
     this.#length = this.#headLines = this.#omitted = 0;

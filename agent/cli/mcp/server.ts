@@ -3,7 +3,7 @@ import { Readable, Writable } from 'node:stream';
 import { fromJsonSchema, McpServer } from '@modelcontextprotocol/server';
 import { StdioServerTransport, serveStdio } from '@modelcontextprotocol/server/stdio';
 import manifest from '../../../package.json' with { type: 'json' };
-import type { Restriction } from '../../../protocol/restriction.ts';
+import type { Restriction } from '../../../protocol/foundation/restriction.ts';
 import { CliError } from '../cli-error.ts';
 import type { Session } from '../session.ts';
 import { printableLine } from '../view/format.ts';

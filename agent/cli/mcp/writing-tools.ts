@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, sep } from 'node:path';
 import Type from 'typebox';
-import { textMaskOf } from '../../../protocol/mask-text.ts';
+import { textMaskOf } from '../../../protocol/foundation/mask-text.ts';
 import { usageError } from '../cli-error.ts';
 import type { Session } from '../session.ts';
 import { applyRequest } from '../stack/apply-request.ts';

@@ -1,5 +1,9 @@
-import { type AutoscaleSetting, autoscaleExamples, readAutoscale } from '../../../protocol/autoscale-settings.ts';
 import type { AutoscalePolicy } from '../../../protocol/schemas/stacks/autoscale.ts';
+import {
+  type AutoscaleSetting,
+  autoscaleExamples,
+  readAutoscale,
+} from '../../../protocol/stacks/autoscale-settings.ts';
 import { usageError } from '../cli-error.ts';
 
 /**

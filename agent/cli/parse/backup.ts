@@ -1,5 +1,5 @@
-import { splitCommand } from '../../../protocol/split-command.ts';
 import { parseDuration } from '../../../protocol/units.ts';
+import { splitCommand } from '../../../protocol/workloads/split-command.ts';
 import { usageError } from '../cli-error.ts';
 
 export function parseBackupId(text: string): string {

@@ -74,7 +74,8 @@ export function filesOfSpec(files: unknown, name: string, readFile: ReadFile): u
 /** Sends text as text, unless JSON's escapes would make it so much larger than base64 that the request might not fit. */
 function contentOf(bytes: Uint8Array): Pick<FileSpec, 'content' | 'contentBase64'> {
   const buffer = Buffer.from(bytes);
-  const [content, contentBase64] = [buffer.toString('utf8'), buffer.toString('base64')];
+  const content = buffer.toString('utf8');
+  const contentBase64 = buffer.toString('base64');
   const isCompact = Buffer.byteLength(JSON.stringify(content)) <= contentBase64.length + 64;
   return isText(bytes) && isCompact ? { content } : { contentBase64 };
 }

@@ -1,7 +1,5 @@
-import { parseConstraint as readConstraint } from '../../../protocol/constraints.ts';
+import { parseConstraint as readConstraint } from '../../../protocol/foundation/constraints.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { parseAffinity as readAffinity } from '../../../protocol/parse-affinity.ts';
-import { parsePortMapping } from '../../../protocol/port-mapping.ts';
 import type { Constraint } from '../../../protocol/schemas/foundation/common.ts';
 import type {
   Affinity,
@@ -10,7 +8,9 @@ import type {
   VersionSpec,
   VolumeSpec,
 } from '../../../protocol/schemas/workloads/version.ts';
-import { parseScratchMount, parseVolumeMount } from '../../../protocol/volume-mounts.ts';
+import { parseScratchMount, parseVolumeMount } from '../../../protocol/storage/volume-mounts.ts';
+import { parseAffinity as readAffinity } from '../../../protocol/workloads/parse-affinity.ts';
+import { parsePortMapping } from '../../../protocol/workloads/port-mapping.ts';
 import { usageError } from '../cli-error.ts';
 import { parseAppName, parsePair } from './values.ts';
 

@@ -1,4 +1,4 @@
-import { fullName, isTag, parseImageReference, upstreamOf } from '../../../protocol/image-reference.ts';
+import { fullName, isTag, parseImageReference, upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { usageError } from '../cli-error.ts';
 
 /** A repository with an optional tag or digest. */

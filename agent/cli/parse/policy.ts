@@ -1,8 +1,8 @@
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import { formatMessage } from '../../../protocol/messages/message.ts';
-import { isEmptyPolicy, policyRules, readPolicy, writePolicy } from '../../../protocol/policy-settings.ts';
-import { policyPathOf } from '../../../protocol/route-policies.ts';
 import type { BasicAuthUser, RoutePolicy } from '../../../protocol/schemas/traffic/route-policy.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
+import { isEmptyPolicy, policyRules, readPolicy, writePolicy } from '../../../protocol/traffic/policy-settings.ts';
+import { policyPathOf } from '../../../protocol/traffic/route-policies.ts';
 import { usageError } from '../cli-error.ts';
 import { flagName } from './route.ts';
 

@@ -1,6 +1,11 @@
 import { formatMessage } from '../../../protocol/messages/message.ts';
-import { type ReadRoute, type RouteSettings, readRoute, readRouteEntry } from '../../../protocol/route-settings.ts';
 import type { RouteRequest } from '../../../protocol/schemas/traffic/route.ts';
+import {
+  type ReadRoute,
+  type RouteSettings,
+  readRoute,
+  readRouteEntry,
+} from '../../../protocol/traffic/route-settings.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 
 export const flagName = (setting: string): string =>

@@ -1,5 +1,5 @@
 import type { SecretRef } from '../../../protocol/schemas/workloads/secret-ref.ts';
-import { parseSecretRef, SECRET_REF_SYNTAX } from '../../../protocol/secret-refs.ts';
+import { parseSecretRef, SECRET_REF_SYNTAX } from '../../../protocol/workloads/secret-refs.ts';
 import { usageError } from '../cli-error.ts';
 
 /** Parses the value of `--secret`. The error does not repeat the text, because a user may have typed the secret's value. */

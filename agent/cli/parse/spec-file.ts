@@ -1,11 +1,11 @@
-import { closestName } from '../../../protocol/closest-name.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { extraFields } from '../../../protocol/extra-containers.ts';
+import { closestName } from '../../../protocol/foundation/closest-name.ts';
+import { isMapping } from '../../../protocol/foundation/setting-reader.ts';
 import type { AutoscalePolicy } from '../../../protocol/schemas/stacks/autoscale.ts';
 import type { RouteRequest } from '../../../protocol/schemas/traffic/route.ts';
 import type { AppMode } from '../../../protocol/schemas/workloads/app.ts';
-import { isMapping } from '../../../protocol/setting-reader.ts';
-import { expandShorthands, shorthands } from '../../../protocol/spec-shorthands.ts';
+import { extraFields } from '../../../protocol/workloads/extra-containers.ts';
+import { expandShorthands, shorthands } from '../../../protocol/workloads/spec-shorthands.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { autoscaleOfSpec } from './autoscale.ts';
 import { filesOfSpec, type ReadFile } from './config-file.ts';

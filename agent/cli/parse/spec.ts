@@ -1,7 +1,7 @@
 import { formatMessage } from '../../../protocol/messages/message.ts';
-import type { Priority } from '../../../protocol/priority.ts';
-import { readRoleFlag } from '../../../protocol/role-settings.ts';
 import type { RoleSpec, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
+import type { Priority } from '../../../protocol/workloads/priority.ts';
+import { readRoleFlag } from '../../../protocol/workloads/role-settings.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { optionsFromFlags } from '../flags/container-options.ts';
 import { mergeFiles, parseConfigFile, type ReadFile } from './config-file.ts';

@@ -1,6 +1,6 @@
 import { exitCodes } from '../../../protocol/errors.ts';
+import { isAppName, isName } from '../../../protocol/foundation/names.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { isAppName, isName } from '../../../protocol/names.ts';
 import type { AppMode } from '../../../protocol/schemas/workloads/app.ts';
 import * as units from '../../../protocol/units.ts';
 import { CliError, usageError } from '../cli-error.ts';

@@ -1,6 +1,6 @@
-import { isVolumeName } from '../../../protocol/names.ts';
+import { isVolumeName } from '../../../protocol/foundation/names.ts';
 import type { NfsShare } from '../../../protocol/schemas/storage/volume.ts';
-import { parseNfsShare } from '../../../protocol/volume-mounts.ts';
+import { parseNfsShare } from '../../../protocol/storage/volume-mounts.ts';
 import { usageError } from '../cli-error.ts';
 import { parseName } from './values.ts';
 

@@ -47,7 +47,8 @@ function descriptionOf(field: Field, { write }: Notation): string {
 function optionsOf(name: string, field: Field): Option[] {
   const notation = notationOf(name, field);
   const { type, choices } = notation;
-  const [long, description] = [longOf(name, field), descriptionOf(field, notation)];
+  const long = longOf(name, field);
+  const description = descriptionOf(field, notation);
   if (isInFile(field)) return [new Option(`${long} <file>`, description)];
   if (type === 'boolean')
     return [new Option(long, description), new Option(long.replace('--', '--no-'), `Turn ${long} off`)];

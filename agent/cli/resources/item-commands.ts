@@ -51,7 +51,8 @@ async function save(session: Session, kind: ResourceKind, id: ResourceId, change
   } catch (error) {
     const errors = (error instanceof ApiError && error.problem.errors) || [];
     const missing = errors.flatMap(({ pointer, codedDetail }) => {
-      const [name, field] = [pointer.slice(1), kind.fields[pointer.slice(1)]];
+      const name = pointer.slice(1);
+      const field = kind.fields[pointer.slice(1)];
       const isOneLine = field?.isSecret && !field.isMultiline && notationOf(name, field).type === 'text';
       return isOneLine && MISSING_CODES.includes(codedDetail?.code ?? '') ? { name, label: field.label } : [];
     });

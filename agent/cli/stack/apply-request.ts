@@ -1,6 +1,6 @@
-import { PROBATION_MS } from '../../../protocol/deploy-history.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
+import { PROBATION_MS } from '../../../protocol/stacks/deploy-history.ts';
 import { noteCertificates } from '../certificate-warnings.ts';
 import type { ApiResult } from '../client/api.ts';
 import { listWithPorts, waitForIngress, warnOfClosedPorts } from '../deploy-routes.ts';
@@ -84,7 +84,8 @@ export async function applyPlan(
 }
 
 export async function printUrls(session: Session, flags: VerboseFlag, stack: string): Promise<void> {
-  const [api, params] = [await session.api(), { stack }];
+  const api = await session.api();
+  const params = { stack };
   const found = await api.call('getStack', { params });
   if (session.options.json) return session.jsonLine(found);
   const routes = await listWithPorts(api, params);

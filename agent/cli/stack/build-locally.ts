@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { relative, resolve } from 'node:path';
 import type { Build } from '../../../protocol/compose/map-project.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { isLoopbackHost } from '../../../protocol/localhost.ts';
+import { isLoopbackHost } from '../../../protocol/foundation/localhost.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { hostSettings } from '../client/host-settings.ts';
 import { detectDirectory, ignoreRulesOf, needsDetection } from '../local-source.ts';

@@ -1,5 +1,5 @@
-import { planRemarks } from '../../../protocol/plan-remarks.ts';
 import type { StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
+import { planRemarks } from '../../../protocol/stacks/plan-remarks.ts';
 import { type ConfirmFlags, confirm } from '../flags/confirm.ts';
 import type { Session } from '../session.ts';
 import { printableLine } from '../view/format.ts';

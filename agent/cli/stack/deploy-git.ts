@@ -1,8 +1,8 @@
 import type { ApiRequest } from '../../../protocol/api-client.ts';
-import { deployKeyOf } from '../../../protocol/build-summary.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { GitStack } from '../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackPlan, GitStackRequest } from '../../../protocol/schemas/stacks/git-stack-requests.ts';
+import { deployKeyOf } from '../../../protocol/stacks/build-summary.ts';
 import { isAgreed } from '../ask.ts';
 import { ApiError, CliError, usageError } from '../cli-error.ts';
 import { flagOf } from '../flags/git-source.ts';

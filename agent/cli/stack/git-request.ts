@@ -1,7 +1,7 @@
-import { GIT_SETTING_NAMES, gitChangesOf, gitSettings } from '../../../protocol/build-settings.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { GitSettings } from '../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackRequest } from '../../../protocol/schemas/stacks/git-stack-requests.ts';
+import { GIT_SETTING_NAMES, gitChangesOf, gitSettings } from '../../../protocol/stacks/build-settings.ts';
 import { usageError } from '../cli-error.ts';
 import { applyLoginFlags, checkReadable } from '../flags/git-source.ts';
 import { settingsOf } from '../flags/stack.ts';

@@ -5,8 +5,8 @@ import type { ProjectFiles, Usage } from '../../../protocol/compose/project.ts';
 import { type LoadedSource, loadSource } from '../../../protocol/compose/source/load-source.ts';
 import { EMPTY_SOURCE, type StackSource } from '../../../protocol/compose/source/stack-source.ts';
 import { fileValuesOf } from '../../../protocol/compose/source/variables.ts';
-import { SUMMARY_PATH } from '../../../protocol/exported-files.ts';
 import type { ComposeSource, StackExport, StackSettings } from '../../../protocol/schemas/stacks/stack-source.ts';
+import { SUMMARY_PATH } from '../../../protocol/stacks/exported-files.ts';
 import { usageError } from '../cli-error.ts';
 import { diskFiles, filesOf } from '../disk-files.ts';
 import type { ComposeFlags } from '../flags/stack.ts';
@@ -36,7 +36,8 @@ export function composePathsOf(
   flags: ComposeFlags,
   { name, usage, stored }: LocalStack,
 ): readonly string[] {
-  const [found, names = []] = [usage.composePaths, stored?.composeFiles];
+  const found = usage.composePaths;
+  const names = stored?.composeFiles ?? [];
   const isChosen = flags.file !== undefined || !found.every((path) => hasDefaultName(basename(path)));
   if (isChosen || names.every(hasDefaultName)) return found;
   const roots = [process.cwd(), ...found.map((path) => dirname(path))];

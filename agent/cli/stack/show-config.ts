@@ -1,7 +1,7 @@
 import { checkSettings } from '../../../protocol/compose/source/settings.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
+import { isMapping } from '../../../protocol/foundation/setting-reader.ts';
 import type { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
-import { isMapping } from '../../../protocol/setting-reader.ts';
 import { checkTemplate } from '../../../protocol/templates/check-template.ts';
 import { type ConfigFlags, readVariables, settingsOf } from '../flags/stack.ts';
 import { parseName } from '../parse/values.ts';

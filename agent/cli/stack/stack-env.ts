@@ -1,7 +1,7 @@
-import { formatVariable } from '../../../protocol/exported-files.ts';
-import { headAwaitsVariables } from '../../../protocol/head-awaits-variables.ts';
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import type { StackSettings, StackVariable } from '../../../protocol/schemas/stacks/stack-source.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
+import { formatVariable } from '../../../protocol/stacks/exported-files.ts';
+import { headAwaitsVariables } from '../../../protocol/stacks/head-awaits-variables.ts';
 import { ask, canAsk } from '../ask.ts';
 import { usageError } from '../cli-error.ts';
 import { repetitionCheck } from '../flags/repeated-flags.ts';

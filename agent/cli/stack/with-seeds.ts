@@ -8,7 +8,7 @@ import { notice } from '../../../protocol/compose/notices.ts';
 import { messageOfError } from '../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
-import { hashSeed, listingOf, packSeed, type SeedItem } from '../../../protocol/seed-archive.ts';
+import { hashSeed, listingOf, packSeed, type SeedItem } from '../../../protocol/storage/seed-archive.ts';
 import { ApiError, usageError } from '../cli-error.ts';
 import type { Session } from '../session.ts';
 import { printableLine } from '../view/format.ts';

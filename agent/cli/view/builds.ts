@@ -1,4 +1,6 @@
-import { settingsOf } from '../../../protocol/build-settings.ts';
+import type { Build } from '../../../protocol/schemas/stacks/build.ts';
+import type { BuildDefinition } from '../../../protocol/schemas/stacks/build-definition.ts';
+import { settingsOf } from '../../../protocol/stacks/build-settings.ts';
 import {
   buildDurationMs,
   commitOf,
@@ -8,9 +10,7 @@ import {
   queueName,
   refName,
   reusedBuildOf,
-} from '../../../protocol/build-summary.ts';
-import type { Build } from '../../../protocol/schemas/stacks/build.ts';
-import type { BuildDefinition } from '../../../protocol/schemas/stacks/build-definition.ts';
+} from '../../../protocol/stacks/build-summary.ts';
 import { formatAge, formatDuration } from './format.ts';
 import type { Paint } from './paint.ts';
 import { type Column, fieldLines } from './table.ts';

@@ -1,5 +1,5 @@
-import { upcomingTick } from '../../../protocol/schedule.ts';
 import type { CronPolicy } from '../../../protocol/schemas/workloads/cron.ts';
+import { upcomingTick } from '../../../protocol/workloads/schedule.ts';
 import { formatDuration } from './format.ts';
 
 /** Describes when a cron job runs next, such as `2027-01-31T03:00Z (in 5h)`. */

@@ -1,7 +1,7 @@
 import { formatNotice } from '../../../protocol/compose/format-notice.ts';
-import { changedAppsOf } from '../../../protocol/deploy-history.ts';
 import type { Deploy } from '../../../protocol/schemas/stacks/deploy.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
+import { changedAppsOf } from '../../../protocol/stacks/deploy-history.ts';
 import { formatAge, printable } from './format.ts';
 import type { Column } from './table.ts';
 

@@ -1,8 +1,8 @@
-import { writeConstraint } from '../../../protocol/constraints.ts';
-import { partsOf } from '../../../protocol/escapes.ts';
-import type { Memory } from '../../../protocol/memory.ts';
+import { writeConstraint } from '../../../protocol/foundation/constraints.ts';
+import { partsOf } from '../../../protocol/inspection/escapes.ts';
 import type { Constraint } from '../../../protocol/schemas/foundation/common.ts';
 import { formatBytesShort as formatBytes, formatDuration } from '../../../protocol/units.ts';
+import type { Memory } from '../../../protocol/workloads/memory.ts';
 
 export { formatBytesShort as formatBytes, formatDuration, writeCores as formatCpu } from '../../../protocol/units.ts';
 

@@ -1,7 +1,7 @@
-import { DEFAULT_POLL_MS, deployKeyOf, refName } from '../../../protocol/build-summary.ts';
 import type { BuildWebhook } from '../../../protocol/schemas/stacks/build-trigger.ts';
 import type { GitSettings, GitStack, Push } from '../../../protocol/schemas/stacks/git-stack.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
+import { DEFAULT_POLL_MS, deployKeyOf, refName } from '../../../protocol/stacks/build-summary.ts';
 import { writeDuration } from '../../../protocol/units.ts';
 import type { Column } from './table.ts';
 

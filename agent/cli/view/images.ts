@@ -1,4 +1,4 @@
-import { replicationTargetText } from '../../../protocol/replication-target.ts';
+import { replicationTargetText } from '../../../protocol/images/replication-target.ts';
 import type {
   BlobLocation,
   HostImageUsage,

@@ -1,7 +1,7 @@
+import type { StepRow } from '../../../protocol/foundation/step-rows.ts';
+import { holdOf, mostUrgent, stepRows, urgentFirst } from '../../../protocol/foundation/step-rows.ts';
 import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Step } from '../../../protocol/schemas/foundation/operation-step.ts';
-import type { StepRow } from '../../../protocol/step-rows.ts';
-import { holdOf, mostUrgent, stepRows, urgentFirst } from '../../../protocol/step-rows.ts';
 import { formatAge, printableLine } from './format.ts';
 import { amountOf, hostsOf, noteLines, stepText, titleOfStep, wordOf } from './operation-text.ts';
 import type { Paint, Tone } from './paint.ts';

@@ -1,6 +1,6 @@
+import { holdOf, stepRows } from '../../../protocol/foundation/step-rows.ts';
 import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Step } from '../../../protocol/schemas/foundation/operation-step.ts';
-import { holdOf, stepRows } from '../../../protocol/step-rows.ts';
 import { printableLine } from './format.ts';
 import { operationTitle } from './operation-frame.ts';
 import { hostsOf, noteLines, stepText, wordOf } from './operation-text.ts';

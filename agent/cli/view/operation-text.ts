@@ -1,7 +1,7 @@
+import type { StepRow } from '../../../protocol/foundation/step-rows.ts';
+import { holdOf } from '../../../protocol/foundation/step-rows.ts';
 import type { AppOperation, Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Step } from '../../../protocol/schemas/foundation/operation-step.ts';
-import type { StepRow } from '../../../protocol/step-rows.ts';
-import { holdOf } from '../../../protocol/step-rows.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { printableLine } from './format.ts';
 import { amount, sources } from './progress.ts';
@@ -24,7 +24,9 @@ export function amountOf({ bytes = 0, totalBytes = 0, peers = 0 }: Step): string
 
 /** Returns a line such as `Create volume data: done`, or `shop/web/0 on h1 pulling 34/120 MB` for a step that has a phase. */
 export function stepText(step: Step): string {
-  const [title, hosts, detail] = [titleOfStep(step), hostsOf(step), printableLine(step.detail ?? '')];
+  const title = titleOfStep(step);
+  const hosts = hostsOf(step);
+  const detail = printableLine(step.detail ?? '');
   const state = detail.startsWith(`${step.state} `) ? '' : step.state;
   if (step.phase === undefined) return `${title}: ${[state, detail, amountOf(step)].filter(Boolean).join(', ')}`;
   const text = [title, hosts && `on ${hosts}`, step.phase, amountOf(step)].filter(Boolean).join(' ');

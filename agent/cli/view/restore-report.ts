@@ -25,7 +25,8 @@ const progressOf = ({ bytes = 0, totalBytes }: UnfinishedItem): string =>
 
 /** Prints the progress until all that is left needs another host or a user, and returns the last report. */
 export async function followRestore(session: Session, api: Api): Promise<RestoreReport | undefined> {
-  let [shown, idlePolls] = ['', 0];
+  let shown = '';
+  let idlePolls = 0;
   for (;;) {
     const { report } = await api.call('getRestore', { query: { report: true } });
     if (report === undefined) return undefined;

@@ -1,10 +1,10 @@
 import { NO_TIMEOUT_MS } from '../../../protocol/limits.ts';
-import { localShareOf } from '../../../protocol/local-share.ts';
-import { writePolicy } from '../../../protocol/policy-settings.ts';
-import { ruleNamesOf } from '../../../protocol/route-policies.ts';
-import { formatRoute } from '../../../protocol/route-syntax.ts';
 import type { Route, RouteEndpoint, RouteFallback, RouteOptions } from '../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../protocol/schemas/traffic/route-policy.ts';
+import { localShareOf } from '../../../protocol/traffic/local-share.ts';
+import { writePolicy } from '../../../protocol/traffic/policy-settings.ts';
+import { ruleNamesOf } from '../../../protocol/traffic/route-policies.ts';
+import { formatRoute } from '../../../protocol/traffic/route-syntax.ts';
 import { writeBytes, writeDuration } from '../../../protocol/units.ts';
 import { count } from './format.ts';
 import type { Paint } from './paint.ts';

@@ -1,4 +1,4 @@
-import { pointerKeys } from '../../../protocol/json-pointer.ts';
+import { pointerKeys } from '../../../protocol/foundation/json-pointer.ts';
 import type { VersionChange, VersionDiff } from '../../../protocol/schemas/workloads/version-diff.ts';
 import { printable, printableLine, shortHex } from './format.ts';
 import type { Paint } from './paint.ts';

@@ -1,5 +1,5 @@
 import type { Volume } from '../../../protocol/schemas/storage/volume.ts';
-import { formatNfsShare } from '../../../protocol/volume-mounts.ts';
+import { formatNfsShare } from '../../../protocol/storage/volume-mounts.ts';
 import { formatAge, printableLine } from './format.ts';
 
 /** Returns `STACK/NAME`. */

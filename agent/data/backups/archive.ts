@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { Compile } from 'typebox/compile';
-import type { ByteReader } from '../../../protocol/byte-reader.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import type { ByteReader } from '../../../protocol/foundation/byte-reader.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Timestamp } from '../../../protocol/schemas/foundation/common.ts';

@@ -1,6 +1,6 @@
 import { Compile } from 'typebox/compile';
-import { ByteReader } from '../../../protocol/byte-reader.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { ByteReader } from '../../../protocol/foundation/byte-reader.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { BackupRecord } from '../../../protocol/schemas/data/backups/backup.ts';
 import type { DataRef } from '../../../protocol/schemas/data/backups/stored-data.ts';
@@ -140,7 +140,8 @@ function scanner(stack: string, stackNames: StackNames, open: () => AsyncIterabl
   let keptBytes = 0;
   return async (kinds, isWanted) => {
     await using reader = new ByteReader(open());
-    const [next, validators] = [entryReader(reader), new Map(kinds.map((kind) => [kind, Compile(kind.schema)]))];
+    const next = entryReader(reader);
+    const validators = new Map(kinds.map((kind) => [kind, Compile(kind.schema)]));
     const header = await next();
     if (header.type !== 'shoal-backup') throw damaged();
     checkFormat(header.version);

@@ -1,4 +1,4 @@
-import { ByteReader } from '../../../protocol/byte-reader.ts';
+import { ByteReader } from '../../../protocol/foundation/byte-reader.ts';
 import { meshKeyLimits } from '../../../protocol/schemas/foundation/mesh-key.ts';
 import type { MeshKey } from '../../foundation/keys/key-ring.ts';
 import { validateRecord } from '../../foundation/mesh/core/records/check-record.ts';

@@ -14,7 +14,8 @@ export async function askServer(
   command: readonly string[],
   { timeoutMs, input }: { readonly timeoutMs: number; readonly input?: Buffer },
 ): Promise<string> {
-  const [done, late] = [new AbortController(), Promise.withResolvers<never>()];
+  const done = new AbortController();
+  const late = Promise.withResolvers<never>();
   const message = msg('databases.no-response', { duration: formatDuration(timeoutMs) });
   const cancel = clock.after(timeoutMs, () => late.reject(new ShoalError('timeout', message)));
   const read = async () => {

@@ -1,4 +1,4 @@
-import { databaseEngines, dataPathOf } from '../../../protocol/database-engines.ts';
+import { databaseEngines, dataPathOf } from '../../../protocol/data/database-engines.ts';
 import type { DatabaseEngine } from '../../../protocol/schemas/data/database.ts';
 import { SKIP_EMPTY_AUTH } from './scripts.ts';
 

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { databaseEngines } from '../../../protocol/database-engines.ts';
+import { databaseEngines } from '../../../protocol/data/database-engines.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import type {
@@ -10,7 +11,6 @@ import type {
   DatabaseUpgradeRequest,
 } from '../../../protocol/schemas/data/database.ts';
 import type { VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import type { CommandContext, CommandResult } from '../../foundation/catalog/api.ts';
 import { readVolume } from '../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../storage/volumes/core/database-owners.ts';

@@ -1,4 +1,4 @@
-import { connectionStringOf, databaseEngines, databaseHostOf } from '../../../protocol/database-engines.ts';
+import { connectionStringOf, databaseEngines, databaseHostOf } from '../../../protocol/data/database-engines.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Database, DatabaseRecord } from '../../../protocol/schemas/data/database.ts';

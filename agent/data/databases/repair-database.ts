@@ -1,9 +1,9 @@
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
 import { isSequential } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';

@@ -1,12 +1,12 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import { type HostId, ulid } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { DatabaseContents, DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
 import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import type { Bytes } from '../../foundation/mesh/byte-streams.ts';
@@ -97,7 +97,8 @@ export function upgradeDatabase(deps: DatabasesDeps): OperationKind {
         `copy-data ${replacer.temporary.volume}`,
         async (step) => {
           const servers = await step.step('check servers', async (inner) => {
-            const [from, to] = [await replacer.serverOf(inner, source), await replacer.serverOf(inner, target)];
+            const from = await replacer.serverOf(inner, source);
+            const to = await replacer.serverOf(inner, target);
             // A member passes the dump on for a worker.
             return { from, to, hostId: view.isWorker(to.hostId) ? hostId : to.hostId };
           });
@@ -217,7 +218,8 @@ class DataReplacer {
 
   /** Starts an empty server on a temporary volume, while the database still serves. */
   async startNewServer(): Promise<void> {
-    const [op, { records }] = [this.#op, this.#deps];
+    const op = this.#op;
+    const { records } = this.#deps;
     const { stack } = op;
     const { target, volume } = this.temporary;
     await op.step(`check ${op.input.database}`, async (step) => {
@@ -242,13 +244,15 @@ class DataReplacer {
   }
 
   #deleteVolumeAfterFailure(): void {
-    const [{ stack }, { volume }] = [this.#op, this.temporary];
+    const { stack } = this.#op;
+    const { volume } = this.temporary;
     this.#op.undo(`delete-volume ${volume}`, (step) => step.run({ kind: 'volume.delete', stack, volume }));
   }
 
   /** Converts a highly available database to a single server, so that the old copy has the data of its primary. */
   async leaveReplicas(): Promise<void> {
-    const [deps, op] = [this.#deps, this.#op];
+    const deps = this.#deps;
+    const op = this.#op;
     if (op.input.ha === undefined) return;
     this.#replicateAfterFailure();
     const convert = async (step: StepScope) => {

@@ -1,6 +1,6 @@
 import Type from 'typebox';
-import { encodeWarnings, WARNINGS_HEADER } from '../../../protocol/command-warnings.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { encodeWarnings, WARNINGS_HEADER } from '../../../protocol/foundation/command-warnings.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import {
   Database,

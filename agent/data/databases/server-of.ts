@@ -1,6 +1,6 @@
-import { staleReason } from '../../../protocol/container-status.ts';
 import type { DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
+import { staleReason } from '../../../protocol/workloads/container-status.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import type { Server } from './container-tasks.ts';

@@ -1,10 +1,10 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import { backupIdOf } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { IN_MESH } from '../../../protocol/schemas/data/backups/stored-data.ts';
 import type { ForkOrigin } from '../../../protocol/schemas/data/fork-origin.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';
 import type { ChangeSet } from '../../stacks/deploys/core/change-set.ts';
@@ -46,7 +46,9 @@ async function backUpSource({ records }: ForksDeps, step: StackStep, { source, d
 
 /** Restores the data of the source into the volumes of a fork. */
 async function fillVolumes(deps: ForksDeps, step: StackStep, origin: ForkOrigin, { volumes, spareBytes }: ForkChanges) {
-  const [{ records }, { stack }, { source }] = [deps, step, origin];
+  const { records } = deps;
+  const { stack } = step;
+  const { source } = origin;
   const isFilled = () => volumes.every(({ volume }) => currentCopy(records, stack, volume));
   if (isFilled()) return;
   const stored = step.operation.input.backup;
@@ -72,7 +74,8 @@ async function fillVolumes(deps: ForksDeps, step: StackStep, origin: ForkOrigin,
 
 /** Gives a new fork its secrets, data and running databases. Its apps are deployed after this. */
 export async function copyData(deps: ForksDeps, step: StackStep, { fork }: ChangeSet): Promise<void> {
-  const [{ records }, { stack, scope }] = [deps, step];
+  const { records } = deps;
+  const { stack, scope } = step;
   if (fork === undefined) return;
   const origin = await awaitRecords(step, stack, () => forkOf(records, stack));
   // Each host applies the limits from its own catalog.

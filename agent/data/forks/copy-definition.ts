@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { noticeOf } from '../../../protocol/compose/notices.ts';
 import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
-import { looksSecret, type NamedValue } from '../../../protocol/looks-secret.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
+import { looksSecret, type NamedValue } from '../../../protocol/stacks/looks-secret.ts';
+import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { withoutServices } from '../../stacks/deploys/core/database-parts.ts';
 import { currentSecret } from '../../stacks/deploys/core/plan-objects.ts';
 import type { StacksDeps } from '../../stacks/deploys/deps.ts';
@@ -168,7 +168,8 @@ export async function copyDefinition(
       { document: { ...objects, apps }, source, notices: [], withImages: running.withImages },
       context,
     );
-  const [plain, merged] = [await resolve(declared), await resolve(overridden)];
+  const plain = await resolve(declared);
+  const merged = await resolve(overridden);
   const all = [...notices, ...merged.notices, ...reportWritten(overridden, copied)];
   if (merged.document === undefined || plain.document === undefined) return { notices: [...all, ...plain.notices] };
   return {

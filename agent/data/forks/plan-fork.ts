@@ -1,6 +1,6 @@
 import { notice, noticeOf } from '../../../protocol/compose/notices.ts';
+import { FORK_LIMITS, FORK_NAMES_MAX } from '../../../protocol/data/fork-limits.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { FORK_LIMITS, FORK_NAMES_MAX } from '../../../protocol/fork-limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RestoredVolume } from '../../../protocol/schemas/data/backups/backup.ts';
@@ -286,7 +286,8 @@ export async function forkCommand(
   context: PlanContext,
 ): Promise<ForkCommand> {
   const { records } = deps;
-  const [{ name: stack }, digest] = [options, digestOf(deps, source, options)];
+  const { name: stack } = options;
+  const digest = digestOf(deps, source, options);
   const origin = forkOf(records, stack);
   if (origin && runningOperationOf(records, stack)?.input.digest === digest)
     return {

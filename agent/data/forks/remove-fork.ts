@@ -38,7 +38,9 @@ function nextCommands({ records, runningOperations, platform }: ForksDeps, stack
 export async function removeFork(deps: ForksDeps, step: StackStep): Promise<void> {
   const { runner, records, clock } = deps;
   const { stack, signal } = step;
-  let [state, sinceMs, pauseMs] = ['', clock.monotonicMs(), PAUSE_MS.first];
+  let state = '';
+  let sinceMs = clock.monotonicMs();
+  let pauseMs = PAUSE_MS.first;
   for (let commands = nextCommands(deps, stack); commands !== undefined; commands = nextCommands(deps, stack)) {
     const refusals: Message[] = [];
     for (const command of commands) {

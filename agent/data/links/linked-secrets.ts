@@ -1,6 +1,6 @@
+import { fillPlaceholders, placeholdersIn } from '../../../protocol/data/link-variables.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { fillPlaceholders, placeholdersIn } from '../../../protocol/link-variables.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { brokenRuleOf, covers, linksOf, storedLinksOf } from '../../traffic/network/core/database-links.ts';

@@ -1,6 +1,6 @@
 import { notice, noticeOf } from '../../../protocol/compose/notices.ts';
+import { linkVariables, READ_VARIABLE } from '../../../protocol/data/link-variables.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
-import { linkVariables, READ_VARIABLE } from '../../../protocol/link-variables.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { DatabaseLinkRecord, LinkResult } from '../../../protocol/schemas/data/database-link.ts';
 import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';

@@ -51,7 +51,8 @@ async function setupOf(deps: PreviewsDeps, { record, entry }: Deploy, stack: str
   const { records, cipher, secretValues } = deps;
   const purpose = variablePurposeOf(stackIdOf(records, record.stack));
   const decrypt = (name: string) => cipher.decrypt(record.variables[name] ?? '', purpose);
-  const [own, saved] = [currentSource(deps, stack), savedSettings(deps, stack).settings];
+  const own = currentSource(deps, stack);
+  const saved = savedSettings(deps, stack).settings;
   const { profiles } = currentSource(deps, record.stack);
   // Copied data accepts only the passwords that came with it.
   const isFree = (name: string) => !forkOf(records, stack)?.databaseSecrets.includes(name);

@@ -49,7 +49,8 @@ export class ForgeConnections {
   ): Promise<T> {
     const { records, forges, clock } = this.#deps;
     const connection = this.#connectionOf(stack);
-    const [{ type, url }, secret] = [readForge(records, stack), tokenSecretOf(records, stack)];
+    const { type, url } = readForge(records, stack);
+    const secret = tokenSecretOf(records, stack);
     const git = { url: stack.settings.url, ...(secret && { auth: { type: 'token', secret } as const }) };
     const { team, allowList, login } = await remoteOf(this.#deps, stack.stack, git, signal);
     const access = { gitUrl: git.url, url, team, allowList, token: login?.type === 'token' ? login.token : undefined };
@@ -68,7 +69,8 @@ export class ForgeConnections {
   }
 
   #connectionOf(stack: GitStackRecord): Connection {
-    const [known, settings] = [this.#connections.get(stack.stack), this.settingsOf(stack)];
+    const known = this.#connections.get(stack.stack);
+    const settings = this.settingsOf(stack);
     const connection = known?.settings === settings ? known : { settings, pausedUntilMs: 0 };
     this.#connections.set(stack.stack, connection);
     return connection;

@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import type { CommandContext } from '../../foundation/catalog/api.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { hashHex } from '../../foundation/lib/core/hash.ts';
@@ -22,7 +22,8 @@ async function prepare(
   context: Context,
 ) {
   const { stack, name } = database;
-  const [own, model] = [databases.get(stack, name), databases.get(source.stack, source.name)];
+  const own = databases.get(stack, name);
+  const model = databases.get(source.stack, source.name);
   if (model === undefined)
     throw new ShoalError('not-found', msg('databases.not-found', { database: fullNameOf(source) }));
   if (own?.engine === model.engine && own.status !== 'removed') {

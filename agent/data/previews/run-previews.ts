@@ -66,7 +66,8 @@ export function runPreviews(deps: PreviewsDeps): void {
           (start) => nowSinceMs(clock, start),
         ),
       }));
-      const [parent, record] = [readParent(records, stack), readPreviews(records, stack)];
+      const parent = readParent(records, stack);
+      const record = readPreviews(records, stack);
       const unwanted = stacksOf(stack).filter(({ name }) => record.pullRequests.every(({ stack }) => stack !== name));
       // One preview that fails must not hold up the others.
       const failures: unknown[] = [];

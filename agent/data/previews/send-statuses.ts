@@ -68,7 +68,8 @@ export function sendStatuses(deps: PreviewsDeps, connections: ForgeConnections):
     forget,
     async reconcile(stack, signal) {
       if (!deps.mayAct()) return { requeueAfterMs: WAIT_MS };
-      const [gitStack, key] = [readParent(records, stack), statusRecords.key(stack)];
+      const gitStack = readParent(records, stack);
+      const key = statusRecords.key(stack);
       const before = records.get(key);
       if (
         gitStack === undefined ||

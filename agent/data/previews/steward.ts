@@ -30,7 +30,8 @@ export const WAIT_MS = 15_000;
  */
 export function guardOf(deps: StacksDeps): () => boolean {
   const { view, clock, hostChanges, records } = deps;
-  let [wasCutOff, settledAtMs] = [false, 0];
+  let wasCutOff = false;
+  let settledAtMs = 0;
   hostChanges.liveness.on(() => {
     const isCutOff =
       view.aliveIds().length * 2 <= view.memberIds().length && view.members().some(({ status }) => status === 'dead');
@@ -53,8 +54,10 @@ export const changePullRequests = (
   change: (record: PullRequestsRecord) => PullRequestsRecord,
 ): Promise<void> =>
   steward.change(previewRecords.key(stack), () => {
-    const [key, settingsKey] = [pullRequestRecords.key(stack), previewRecords.key(stack)];
-    const [parent, settings] = [readParent(records, stack), records.get(settingsKey)];
+    const key = pullRequestRecords.key(stack);
+    const settingsKey = previewRecords.key(stack);
+    const parent = readParent(records, stack);
+    const settings = records.get(settingsKey);
     if (parent === undefined || !settings?.isEnabled) {
       const unused = [...(records.get(key) ? [key] : []), ...(settings && !parent ? [settingsKey] : [])];
       return unused.map((each) => ({ key: each, value: undefined }));

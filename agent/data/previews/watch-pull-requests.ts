@@ -1,6 +1,6 @@
-import { refName } from '../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { toDetail } from '../../../protocol/messages/message.ts';
+import { refName } from '../../../protocol/stacks/build-summary.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { backoffMs } from '../../foundation/lib/core/backoff.ts';
 import { findHead } from '../../stacks/builds/git-stacks/repository.ts';
@@ -98,7 +98,8 @@ export function watchPullRequests(deps: PreviewsDeps, connections: ForgeConnecti
     keys: () => catalog.keys(previewRecords.prefix()).flatMap(ifEnabled),
     forget: (stack) => schedules.delete(stack),
     async reconcile(stack, signal) {
-      const [gitStack, { isEnabled, refreshes }] = [readParent(records, stack), readPreviews(records, stack)];
+      const gitStack = readParent(records, stack);
+      const { isEnabled, refreshes } = readPreviews(records, stack);
       const branch =
         gitStack &&
         (gitStack.settings.branch ?? readTriggerState(records, gitStack).head?.ref.replace('refs/heads/', ''));

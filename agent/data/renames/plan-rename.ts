@@ -1,9 +1,9 @@
-import { appNamesOf } from '../../../protocol/app-names.ts';
 import { notice, noticeOf } from '../../../protocol/compose/notices.ts';
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { isJob } from '../../../protocol/run-state.ts';
 import type { RenamePlan } from '../../../protocol/schemas/data/stack-rename.ts';
+import { appNamesOf } from '../../../protocol/workloads/app-names.ts';
+import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
+import { isJob } from '../../../protocol/workloads/run-state.ts';
 import { may } from '../../foundation/access/core/access.ts';
 import { projectOfStack } from '../../foundation/catalog/core/stack-id.ts';
 import { pause } from '../../foundation/lib/pause.ts';

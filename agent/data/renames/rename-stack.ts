@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { isJob } from '../../../protocol/run-state.ts';
-import { isAsleep } from '../../../protocol/sleep.ts';
+import { isAsleep } from '../../../protocol/stacks/sleep.ts';
+import { isJob } from '../../../protocol/workloads/run-state.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';

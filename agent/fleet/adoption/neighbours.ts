@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { extraName, PAUSE } from '../../../protocol/extra-containers.ts';
 import type { AdoptedProject, SharedNetworks } from '../../../protocol/schemas/fleet/adoption.ts';
+import { extraName, PAUSE } from '../../../protocol/workloads/extra-containers.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { ContainerNames, EngineContainer } from '../../foundation/docker/engine.ts';
 import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';

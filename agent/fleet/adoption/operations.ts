@@ -1,11 +1,11 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { imagesOf } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { AdoptedProject } from '../../../protocol/schemas/fleet/adoption.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { formatDuration } from '../../../protocol/units.ts';
+import { imagesOf } from '../../../protocol/workloads/extra-containers.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { defineHostTask } from '../../foundation/operations/host-tasks.ts';
 import type { Op } from '../../foundation/operations/op.ts';

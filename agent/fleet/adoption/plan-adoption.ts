@@ -1,11 +1,11 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { ulid } from '../../../protocol/ids.ts';
-import { parseImageReference } from '../../../protocol/image-reference.ts';
-import { DEFAULT_RESERVATION_BYTES } from '../../../protocol/memory.ts';
+import { parseImageReference } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { AdoptedVolume, AdoptionPlan, AdoptionRequest } from '../../../protocol/schemas/fleet/adoption.ts';
 import type { Host } from '../../../protocol/schemas/foundation/host.ts';
+import { DEFAULT_RESERVATION_BYTES } from '../../../protocol/workloads/memory.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import type { Takeover } from '../../stacks/deploys/source/plan-request.ts';
 import { StackPlanner } from '../../stacks/deploys/stack-planner.ts';

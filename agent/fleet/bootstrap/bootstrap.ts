@@ -1,10 +1,10 @@
 import { createHash, type Hash, hash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { parseJoinToken } from '../../../protocol/foundation/token.ts';
 import type { HostId, MeshId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CreatedToken, JoinCommand, TokenRecord } from '../../../protocol/schemas/foundation/join-token.ts';
-import { parseJoinToken } from '../../../protocol/token.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { validateToken } from '../../foundation/hosts/core/admission.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';

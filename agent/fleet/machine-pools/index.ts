@@ -74,7 +74,8 @@ export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
   const adds: Implementations<typeof machinePoolsModule.adds> = {
     problemCheck: ({ records }) =>
       records.list(poolStateRecords.prefix()).flatMap(({ key, value: { problems } }) => {
-        const [pool, reason] = [key.slice(poolStateRecords.prefix().length), optionalMessage(problems[0])];
+        const pool = key.slice(poolStateRecords.prefix().length);
+        const reason = optionalMessage(problems[0]);
         return reason
           ? { kind: 'pool.failing', subject: pool, message: msg('machine-pools.problem', { pool, reason }) }
           : [];

@@ -21,7 +21,8 @@ import type { PoolController } from './pool-controller.ts';
 import { poolRecords, STEWARD_KEY } from './records.ts';
 
 /** Waiting replicas ask again every few seconds, and those that were refused about every minute. */
-const [ACTIVE_MS, REMEMBERED_MS] = [12_000, 180_000];
+const ACTIVE_MS = 12_000;
+const REMEMBERED_MS = 180_000;
 /** A machine still counts as upcoming for this long after it has joined, so that the auctions get to it first. */
 const SETTLE_MS = 20_000;
 /** How long a pool does not grow for replicas that its last machine did not take. */
@@ -155,7 +156,8 @@ export class MachineRequests {
 
   /** Counts the machines that will soon take replicas, and checks whether one that has joined during a wait took none. */
   #newMachines(pool: string, waitedMs: number) {
-    let [upcoming, hasUnused] = [0, false];
+    let upcoming = 0;
+    let hasUnused = false;
     for (const { phase, since, hostId } of machinesOf(this.#deps.records, pool)) {
       const ageMs = elapsedMs(this.#deps.clock, since);
       const isEmpty = phase === 'joined' && hostId !== undefined && movableOn(this.#deps, hostId).length === 0;

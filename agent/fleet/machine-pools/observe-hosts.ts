@@ -1,6 +1,6 @@
+import { cpuOvercommitOf } from '../../../protocol/foundation/private-cluster.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { cpuOvercommitOf } from '../../../protocol/private-cluster.ts';
 import type { MachineRecord, PoolRecord } from '../../../protocol/schemas/fleet/machine-pool.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
@@ -59,7 +59,8 @@ export function hostOf(
       | HostId
       | undefined);
   if (hostId === undefined) return undefined;
-  const [host, { drain, drainedAt, reboot }] = [view.host(hostId), intentOf(records, hostId)];
+  const host = view.host(hostId);
+  const { drain, drainedAt, reboot } = intentOf(records, hostId);
   const isReady = host?.record?.engine.state === 'ready';
   const state = view.isEvicted(hostId)
     ? 'removed'

@@ -125,7 +125,8 @@ export class PoolController {
       const writes = [poolRecords.key({ name }), poolStateRecords.key(name)].map((key) => ({ key, value: undefined }));
       return steward.change(STEWARD_KEY, () => (isEnded() ? writes : []));
     }
-    const [memory, actions] = [this.#memoryOf(name), new MachineActions(this.#deps, pool, signal)];
+    const memory = this.#memoryOf(name);
+    const actions = new MachineActions(this.#deps, pool, signal);
     const isBusy = machinesOf(records, name).some(({ phase }) => phase !== 'joined');
     await this.#list(pool, isBusy || this.supplyOf(pool).wanted > 0 || this.#stateOf(name).problems.length > 0);
     const problems = await this.#advance(pool, actions);
@@ -146,7 +147,8 @@ export class PoolController {
   /** Refreshes the provider's list if it is due. After an error there is no list, rather than an empty one. */
   async #list(pool: PoolRecord, isBusy: boolean): Promise<void> {
     const { clock, poolDriver } = this.#deps;
-    const [memory, atMs] = [this.#memoryOf(pool.name), clock.monotonicMs()];
+    const memory = this.#memoryOf(pool.name);
+    const atMs = clock.monotonicMs();
     const of = canonicalJson([pool.driver, pool.settings ?? {}, pool.encrypted ?? {}]);
     if (memory.list?.of === of && atMs - memory.list.atMs < (isBusy ? LIST_MS.busy : LIST_MS.settled)) return;
     try {
@@ -160,7 +162,9 @@ export class PoolController {
   async #advance(pool: PoolRecord, actions: MachineActions): Promise<Message[]> {
     const { records, clock, view } = this.#deps;
     const memory = this.#memoryOf(pool.name);
-    const [{ list }, machines, problems] = [memory, machinesOf(records, pool.name), [] as Message[]];
+    const { list } = memory;
+    const machines = machinesOf(records, pool.name);
+    const problems = [] as Message[];
     for (const machine of machines) {
       const ageMs = elapsedMs(clock, machine.since);
       const found = list?.machines?.find((other) => isSame(machine, other));
@@ -206,11 +210,13 @@ export class PoolController {
   async #shrink(pool: PoolRecord, actions: MachineActions): Promise<Message[]> {
     const { records, view, clock } = this.#deps;
     const memory = this.#memoryOf(pool.name);
-    const [before, nowMs] = [memory.unneeded, clock.monotonicMs()];
+    const before = memory.unneeded;
+    const nowMs = clock.monotonicMs();
     memory.unneeded = new Map();
     const joined = machinesOf(records, pool.name).filter(({ phase }) => phase === 'joined');
     if (joined.length <= pool.min) return [];
-    const [kept, hasSpare] = [keptHosts(this.#deps), spareCheck(this.#deps)];
+    const kept = keptHosts(this.#deps);
+    const hasSpare = spareCheck(this.#deps);
     const ready = joined.flatMap((machine) => {
       const host = hostOf(this.#deps, machine, kept);
       return host?.state === 'ready' ? { machine, ...host, load: movableOn(this.#deps, host.hostId).length } : [];
@@ -246,7 +252,8 @@ export class PoolController {
   async #fail({ name }: PoolRecord, actions: MachineActions, reason: Message): Promise<void> {
     const { clock, events } = this.#deps;
     const state = this.#stateOf(name);
-    const [count, at] = [(state.failure?.count ?? 0) + 1, new Date(clock.nowMs()).toISOString()];
+    const count = (state.failure?.count ?? 0) + 1;
+    const at = new Date(clock.nowMs()).toISOString();
     await actions.write({
       key: poolStateRecords.key(name),
       value: { ...state, failure: { ...toDetail(reason, POOL_DETAIL_LENGTH), count, at } },

@@ -18,7 +18,8 @@ import { machineCall } from './serve-machine.ts';
 /** Returns why the mesh cannot spare a member now. A mesh of one or two has no majority to keep. */
 export function whyMeshIsBusy({ view, records }: RebootsDeps, isMember: boolean): Message | undefined {
   if (runningOperationsOf(records).some(({ kind }) => kind === 'mesh-upgrade')) return msg('reboots.wait-mesh-upgrade');
-  const [alive, total] = [view.aliveIds().length, view.memberIds().length];
+  const alive = view.aliveIds().length;
+  const total = view.memberIds().length;
   return isMember && total > 2 && 2 * (alive - 1) <= total ? msg('reboots.wait-majority', { alive, total }) : undefined;
 }
 

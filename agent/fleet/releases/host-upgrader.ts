@@ -197,7 +197,8 @@ export class HostUpgrader {
 
   #startDownload(attempt: string, archives: WorkerStep['archives']): void {
     const { installation, view, hostId } = this.#deps;
-    const [host, platform] = [view.nameOf(hostId), installation.release?.platform];
+    const host = view.nameOf(hostId);
+    const platform = installation.release?.platform;
     if (platform === undefined) throw new ShoalError('conflict', msg('releases.not-installed', { hosts: host }));
     const archive = archives.find((each) => each.platform === platform);
     if (archive === undefined) throw new ShoalError('conflict', msg('releases.no-platform', { platform, host }));

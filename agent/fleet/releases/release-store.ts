@@ -1,7 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { checkSignature } from '../../../protocol/fleet/minisign.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { checkSignature } from '../../../protocol/minisign.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type ReleaseArchive, type ReleaseSignature, releaseLimits } from '../../../protocol/schemas/fleet/release.ts';
 import type { CommandContext } from '../../foundation/catalog/api.ts';

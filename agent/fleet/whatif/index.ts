@@ -55,7 +55,8 @@ function lossesOf({ view, hostId: self }: WhatIfDeps, { host, zone }: WhatIfQuer
 async function predict(deps: WhatIfDeps, query: WhatIfQuery) {
   const { view, clock, records, registryHost = '127.0.0.1:5000' } = deps;
   const pace = createPacer(clock);
-  const [nowMs, startedMs] = [clock.nowMs(), clock.monotonicMs()];
+  const nowMs = clock.nowMs();
+  const startedMs = clock.monotonicMs();
   const wanted = lossesOf(deps, query);
   // These two wait for the network, so they come before the state that changes quickly.
   const [{ names, unchecked }, volumes] = await Promise.all([readNames(deps), readVolumes(deps, pace)]);

@@ -1,5 +1,5 @@
+import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/foundation/private-cluster.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
-import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { teamCountOf } from '../../foundation/access/core/tenants.ts';

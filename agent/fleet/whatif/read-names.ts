@@ -1,4 +1,4 @@
-import { isUnderLocalhost } from '../../../protocol/localhost.ts';
+import { isUnderLocalhost } from '../../../protocol/foundation/localhost.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import { dnsZoneOf, readDnsZones } from '../../traffic/dns/core/zones.ts';

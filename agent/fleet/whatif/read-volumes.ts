@@ -1,4 +1,4 @@
-import { isStaleStandby } from '../../../protocol/standby-age.ts';
+import { isStaleStandby } from '../../../protocol/storage/standby-age.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { backupRecords } from '../../storage/archives/records.ts';

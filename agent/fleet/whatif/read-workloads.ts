@@ -1,10 +1,10 @@
-import { endedOf } from '../../../protocol/ended-replicas.ts';
-import { imagesOf } from '../../../protocol/extra-containers.ts';
-import { isPrimary } from '../../../protocol/held-roles.ts';
-import { isJob } from '../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../protocol/schemas/workloads/app.ts';
-import { isAsleep } from '../../../protocol/sleep.ts';
-import { isRemote } from '../../../protocol/volume-mounts.ts';
+import { isAsleep } from '../../../protocol/stacks/sleep.ts';
+import { isRemote } from '../../../protocol/storage/volume-mounts.ts';
+import { endedOf } from '../../../protocol/workloads/ended-replicas.ts';
+import { imagesOf } from '../../../protocol/workloads/extra-containers.ts';
+import { isPrimary } from '../../../protocol/workloads/held-roles.ts';
+import { isJob } from '../../../protocol/workloads/run-state.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { readCluster } from '../../foundation/hosts/core/clusters.ts';
 import { isGone, isReachable, type MeshConditions } from '../../foundation/hosts/core/placed-container.ts';

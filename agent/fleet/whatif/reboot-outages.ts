@@ -1,6 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { RebootPlan } from '../../../protocol/schemas/fleet/reboot.ts';
-import { isAsleep } from '../../../protocol/sleep.ts';
+import { isAsleep } from '../../../protocol/stacks/sleep.ts';
 import { createPacer } from '../../foundation/lib/pacer.ts';
 import { Bids, hasFixedPort } from './core/bids.ts';
 import type { LiveHost, Replica, Workload } from './core/state.ts';

@@ -1,5 +1,5 @@
-import type { AccessAction } from '../../../protocol/actions.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import type { AccessAction } from '../../../protocol/foundation/actions.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import type { OwnedKind, RoleInTeam } from '../../../protocol/schemas/tenancy/team.ts';
 import type { Actor, Resource } from '../catalog/core/permission.ts';

@@ -1,8 +1,13 @@
 import { lookup } from 'node:dns/promises';
 import { BlockList, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { type AllowList, allowsDestination, METADATA_IPV4, METADATA_IPV6 } from '../../../protocol/egress.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import {
+  type AllowList,
+  allowsDestination,
+  METADATA_IPV4,
+  METADATA_IPV6,
+} from '../../../protocol/foundation/egress.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { containerRangesIn, readRouteTable } from '../lib/route-table.ts';
 

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
-import { namespaceOf } from '../../../protocol/image-reference.ts';
-import { NAME_PATTERN } from '../../../protocol/names.ts';
+import { NAME_PATTERN } from '../../../protocol/foundation/names.ts';
+import { namespaceOf } from '../../../protocol/images/image-reference.ts';
 import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import { OwnedKind } from '../../../protocol/schemas/tenancy/team.ts';
 import type { AccessApi } from '../access/api.ts';

@@ -83,7 +83,8 @@ export class SegmentReplicator {
 
   async #prune(origin: string): Promise<void> {
     const { segments, clock, log, retentionDays } = this.#deps;
-    const [days, nowMs] = [retentionDays(), clock.nowMs()];
+    const days = retentionDays();
+    const nowMs = clock.nowMs();
     const files = segments.segments.filter((file) => file.origin === origin);
     const surplus = overLimit(files);
     if (surplus.length > 0)

@@ -56,7 +56,8 @@ export class SegmentStore {
   extendCopy(name: string, offset: number, content: Buffer): Promise<number> {
     return this.#lock.run(async () => {
       const stored = await this.read(name, 0, SEGMENT_BYTES_MAX);
-      const [kept, added] = [wholeLines(stored), wholeLines(content)];
+      const kept = wholeLines(stored);
+      const added = wholeLines(content);
       const sizeBytes = kept.length + added.length;
       if (offset !== kept.length || added.length === 0 || sizeBytes > SEGMENT_BYTES_MAX) return kept.length;
       const lastLine = kept.subarray(kept.lastIndexOf('\n', -2) + 1);

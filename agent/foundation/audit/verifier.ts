@@ -58,7 +58,8 @@ export class Verifier {
 
   /** Returns the files that their origin must still have. */
   #retained(files: readonly { name: string; sizeBytes: number; hostId: HostId }[]): HeldSegment[] {
-    const [days, soonMs] = [this.#deps.retentionDays(), this.#deps.clock.nowMs() + EXPIRY_MARGIN_MS];
+    const days = this.#deps.retentionDays();
+    const soonMs = this.#deps.clock.nowMs() + EXPIRY_MARGIN_MS;
     const segments = [...Map.groupBy(files, ({ name }) => name)].flatMap(([name, copies]) => {
       const segment = segmentOf({ name, sizeBytes: Math.max(...copies.map(({ sizeBytes }) => sizeBytes)) });
       return segment === undefined || isExpired(segment, days, soonMs)

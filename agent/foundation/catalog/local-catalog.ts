@@ -1,7 +1,7 @@
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
+import { isName } from '../../../protocol/foundation/names.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { formatMessage, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
-import { isName } from '../../../protocol/names.ts';
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';

@@ -63,7 +63,8 @@ export class SecretCipher {
 
   /** Encrypts a secret. `purpose` is authenticated data: decryption succeeds only with the same value. */
   encrypt(secret: string, purpose: string): string {
-    const [dataKey, nonce] = [randomBytes(MESH_KEY_BYTES), randomBytes(NONCE_BYTES)];
+    const dataKey = randomBytes(MESH_KEY_BYTES);
+    const nonce = randomBytes(NONCE_BYTES);
     const cipher = createCipheriv(ALGORITHM, dataKey, nonce).setAAD(Buffer.from(purpose));
     const encrypted = Buffer.concat([cipher.update(secret, 'utf8'), cipher.final()]);
     return this.#wrap(dataKey) + Buffer.concat([nonce, encrypted, cipher.getAuthTag()]).toString('base64');

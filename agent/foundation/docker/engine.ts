@@ -1,8 +1,8 @@
 import type { Readable } from 'node:stream';
-import type { ContainerOptions } from '../../../protocol/container-options.ts';
 import type { ShoalError } from '../../../protocol/errors.ts';
-import type { Priority } from '../../../protocol/priority.ts';
 import type { PluginState } from '../../../protocol/schemas/storage/volume-plugin.ts';
+import type { ContainerOptions } from '../../../protocol/workloads/container-options.ts';
+import type { Priority } from '../../../protocol/workloads/priority.ts';
 import type { ListedImage } from './core/engine-usage.ts';
 
 /** A published port. */

@@ -137,7 +137,8 @@ export class EventRecorder {
   async #flush(): Promise<void> {
     const { catalog, log } = this.#deps;
     this.#cancelFlush = undefined;
-    const [queue, { events: held, lost }] = [this.#queue, this.#held];
+    const queue = this.#queue;
+    const { events: held, lost } = this.#held;
     this.#queue = [];
     this.#held = { events: [], lost: 0 };
     const notice = { kind: 'events.dropped', host: this.#deps.hostId, message: msg('events.lost', { count: lost }) };

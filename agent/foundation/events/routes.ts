@@ -101,7 +101,8 @@ function presenterOf(request: FastifyRequest): (event: Event) => Event {
   const masks = new Map<string, (text: string) => string>();
   return (stored) => {
     const { codedMessage, ...rest } = stored;
-    const [{ stack, message }, severity] = [stored, eventSeverity(stored)];
+    const { stack, message } = stored;
+    const severity = eventSeverity(stored);
     const event = { ...stored, severity };
     const texts = `${message} ${JSON.stringify(codedMessage)}`;
     if (stack === undefined || (severity === 'info' && !texts.includes('last-output'))) return event;

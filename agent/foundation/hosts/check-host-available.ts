@@ -1,7 +1,7 @@
-import { staleReason } from '../../../protocol/container-status.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
+import { staleReason } from '../../../protocol/workloads/container-status.ts';
 import { hostLostError } from './host-loss.ts';
 
 /**

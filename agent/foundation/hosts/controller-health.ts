@@ -55,11 +55,9 @@ export function serveControllerChecks(runtime: ControllerRuntime, calls: Calls, 
 export function controllerMetrics(runtime: ControllerRuntime): MetricDefinition[] {
   const each = (read: (queue: WorkQueue) => number) => () =>
     runtime.queues().map((queue) => [{ controller: queue.definition.name }, read(queue)] as const);
-  const [runs, errors, failing] = [
-    each((own) => own.runs),
-    each((own) => own.failures.total),
-    each((own) => own.failures.list().length),
-  ];
+  const runs = each((own) => own.runs);
+  const errors = each((own) => own.failures.total);
+  const failing = each((own) => own.failures.list().length);
   return [
     counter('shoal_controller_runs_total', 'Runs of a controller, for one key each', runs, ['controller']),
     counter('shoal_controller_errors_total', 'Runs of a controller that failed', errors, ['controller']),

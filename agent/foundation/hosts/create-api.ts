@@ -37,7 +37,8 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
     return pause && { pausedAt: pause.pausedAt };
   };
   const itemOf = (host: HostView) => {
-    const [api, { ipv4 = [], ipv6 = [] }] = [view.apiAddressOf(host.hostId), view.publicAddressesOf(host.hostId)];
+    const api = view.apiAddressOf(host.hostId);
+    const { ipv4 = [], ipv6 = [] } = view.publicAddressesOf(host.hostId);
     const fault = view.faultOf(host.hostId);
     return {
       ...hostItem(host, hostId),

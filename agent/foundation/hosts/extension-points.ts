@@ -1,6 +1,6 @@
+import type { ProblemKind } from '../../../protocol/health/problem-kinds.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
-import type { ProblemKind } from '../../../protocol/problem-kinds.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
 import type { Resource } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';

@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { FEATURES } from '../../../protocol/features.ts';
-import { featuresUsed } from '../../../protocol/features-used.ts';
+import { FEATURES } from '../../../protocol/foundation/features.ts';
+import { featuresUsed } from '../../../protocol/foundation/features-used.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { Command } from '../../../protocol/schemas/commands.ts';

@@ -28,7 +28,8 @@ function hashesByApp(containers: readonly ContainerState[]): ReadonlyMap<string,
 
 /** Returns the `stack/app` of the containers that differ between two records of a host. */
 function changedApps(before: readonly ContainerState[], after: readonly ContainerState[]): string[] {
-  const [old, current] = [hashesByApp(before), hashesByApp(after)];
+  const old = hashesByApp(before);
+  const current = hashesByApp(after);
   return [...old.keys(), ...current.keys()].filter((app) => old.get(app) !== current.get(app));
 }
 

@@ -1,6 +1,6 @@
+import { unknownCapacity } from '../../../protocol/foundation/unknown-capacity.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Host } from '../../../protocol/schemas/foundation/host.ts';
-import { unknownCapacity } from '../../../protocol/unknown-capacity.ts';
 import type { HostView } from './mesh-view.ts';
 
 /** Converts a host to its API form. Until its first host record arrives, its capacity is zero and its engine is unreachable. */

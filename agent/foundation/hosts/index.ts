@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { FEATURES } from '../../../protocol/features.ts';
+import { FEATURES } from '../../../protocol/foundation/features.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';

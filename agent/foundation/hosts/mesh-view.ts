@@ -1,11 +1,11 @@
+import { isReservedForOther } from '../../../protocol/foundation/private-cluster.ts';
+import { WORKER_LABEL } from '../../../protocol/foundation/worker-labels.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
-import { isReservedForOther } from '../../../protocol/private-cluster.ts';
 import type { HostFault } from '../../../protocol/schemas/foundation/health.ts';
 import type { Container, ContainerState, HostRecord, Liveness } from '../../../protocol/schemas/foundation/host.ts';
 import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../../protocol/schemas/foundation/reachability.ts';
 import type { WorkerRole } from '../../../protocol/schemas/foundation/worker.ts';
 import { type HostPath, shortIdOf } from '../../../protocol/schemas/traffic/nat-paths.ts';
-import { WORKER_LABEL } from '../../../protocol/worker-labels.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
 import { isStewardOf, stewardOf } from '../mesh/core/rendezvous.ts';
@@ -207,7 +207,8 @@ export class MeshView extends AddressView {
 
   /** Checks whether the traffic between two hosts needs a relay, because both are behind NAT and have no direct path. */
   isRelayed(a: HostId, b: HostId): boolean {
-    const [ofA, ofB] = [this.#records.get(a)?.paths, this.#records.get(b)?.paths];
+    const ofA = this.#records.get(a)?.paths;
+    const ofB = this.#records.get(b)?.paths;
     if (a === b || ofA === undefined || ofB === undefined) return false;
     return !ofA.direct.includes(shortIdOf(b)) || !ofB.direct.includes(shortIdOf(a));
   }
@@ -373,7 +374,8 @@ export class MeshView extends AddressView {
     const { status } = this.#liveness.status(hostId);
     const isWitnessed =
       status === 'dead' && this.witnessIds().some((id) => this.#records.get(id)?.witnessed?.includes(hostId));
-    const [record, uptimeMs] = [this.#records.get(hostId), this.#clock.monotonicMs() - this.#startedAtMs];
+    const record = this.#records.get(hostId);
+    const uptimeMs = this.#clock.monotonicMs() - this.#startedAtMs;
     return hostFaultOf({ status, isWitnessed, record, uptimeMs, ...this.effectiveStatusOf(hostId) });
   }
 

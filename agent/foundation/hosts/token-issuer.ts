@@ -1,11 +1,11 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { encodeJoinToken } from '../../../protocol/foundation/token.ts';
 import type { HostId, MeshId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Token } from '../../../protocol/schemas/foundation/join-token.ts';
 import { DEFAULT_NETWORK_RANGE } from '../../../protocol/schemas/traffic/network.ts';
-import { encodeJoinToken } from '../../../protocol/token.ts';
 import type { CommandContext, CommandResult } from '../catalog/api.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { CommandRunner } from '../catalog/command-runner.ts';

@@ -1,9 +1,9 @@
 import rateLimit from '@fastify/rate-limit';
 import type { FastifyRequest } from 'fastify';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { RESTRICTION_HEADER } from '../../../protocol/foundation/restriction.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { RESTRICTION_HEADER } from '../../../protocol/restriction.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { Api } from './typed.ts';
 

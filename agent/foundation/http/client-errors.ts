@@ -1,8 +1,8 @@
 import { STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { problemOfError } from '../../../protocol/foundation/problem.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { problemOfError } from '../../../protocol/problem.ts';
 import { isUploading } from './upload.ts';
 
 /** Responds to invalid HTTP with a problem document, and closes the connection because the rest of it cannot be parsed. */

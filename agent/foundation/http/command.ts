@@ -1,12 +1,12 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { encodeWarnings, WARNINGS_HEADER } from '../../../protocol/command-warnings.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { encodeWarnings, WARNINGS_HEADER } from '../../../protocol/foundation/command-warnings.ts';
+import { isName } from '../../../protocol/foundation/names.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { isName } from '../../../protocol/names.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import { TEAM_HEADER } from '../../../protocol/team-values.ts';
+import { TEAM_HEADER } from '../../../protocol/tenancy/team-values.ts';
 import type { CatalogApi, CommandResult, Revisioned } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';

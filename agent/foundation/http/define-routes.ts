@@ -1,6 +1,6 @@
 import type { FastifyContextConfig, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
 import Type, { type Static, type TObject, type TProperties, type TSchema } from 'typebox';
-import type { AccessAction } from '../../../protocol/actions.ts';
+import type { AccessAction } from '../../../protocol/foundation/actions.ts';
 import type { ResourceType } from '../catalog/core/permission.ts';
 import { pageOfItems } from './pages.ts';
 import { publicRoute, requires } from './permission.ts';

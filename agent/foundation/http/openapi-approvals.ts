@@ -4,7 +4,7 @@
  */
 
 import type { RouteOptions } from 'fastify';
-import { APPROVAL_FIELD, takesApprovals } from '../../../protocol/approvals.ts';
+import { APPROVAL_FIELD, takesApprovals } from '../../../protocol/foundation/approvals.ts';
 import { ApprovedNeeds } from '../../../protocol/schemas/foundation/common.ts';
 import type { ResourceType } from '../catalog/core/permission.ts';
 

@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify';
-import type { AccessAction } from '../../../protocol/actions.ts';
-import { APPROVAL_FIELD, approvalLimits } from '../../../protocol/approvals.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { namespaceOf } from '../../../protocol/image-reference.ts';
+import type { AccessAction } from '../../../protocol/foundation/actions.ts';
+import { APPROVAL_FIELD, approvalLimits } from '../../../protocol/foundation/approvals.ts';
+import { namespaceOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ApprovedNeeds } from '../../../protocol/schemas/foundation/common.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';

@@ -1,8 +1,8 @@
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { problemOfError } from '../../../protocol/foundation/problem.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { problemOfError } from '../../../protocol/problem.ts';
 import type { Log } from '../lib/log.ts';
 import { validationError } from './validation-error.ts';
 

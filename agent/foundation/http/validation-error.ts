@@ -1,12 +1,12 @@
 import type { FastifyError } from 'fastify';
-import { closestName } from '../../../protocol/closest-name.ts';
 import { DIGEST_PATTERN } from '../../../protocol/digest.ts';
 import { type FieldError, ShoalError } from '../../../protocol/errors.ts';
-import { findIllFormed } from '../../../protocol/find-ill-formed.ts';
-import { REPOSITORY_PATTERN, TAG_PATTERN } from '../../../protocol/image-reference.ts';
-import { pointerPart } from '../../../protocol/json-pointer.ts';
+import { closestName } from '../../../protocol/foundation/closest-name.ts';
+import { findIllFormed } from '../../../protocol/foundation/find-ill-formed.ts';
+import { pointerPart } from '../../../protocol/foundation/json-pointer.ts';
+import { APP_NAME_PATTERN, NAME_PATTERN } from '../../../protocol/foundation/names.ts';
+import { REPOSITORY_PATTERN, TAG_PATTERN } from '../../../protocol/images/image-reference.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { APP_NAME_PATTERN, NAME_PATTERN } from '../../../protocol/names.ts';
 import { COLLECTOR_URL_PATTERN } from '../../../protocol/schemas/inspection/log-forward.ts';
 import { GIT_REF_PATTERN, RELATIVE_PATH_PATTERN } from '../../../protocol/schemas/stacks/build-definition.ts';
 import { IMAGE_PATTERN } from '../../../protocol/schemas/workloads/version.ts';
@@ -37,7 +37,8 @@ export function invalidInput(part: FastifyError['validationContext'], fieldError
 export function illFormedError(body: unknown): ShoalError | undefined {
   const found = findIllFormed(body);
   if (found === undefined) return undefined;
-  const [pointer, reason] = [clip(found).toWellFormed(), msg('http.field-ill-formed')];
+  const pointer = clip(found).toWellFormed();
+  const reason = msg('http.field-ill-formed');
   const error = pointer === '' ? msg('http.root-error', { reason }) : msg('http.field-error', { pointer, reason });
   return new ShoalError('invalid-request', summaryOf('body', [error]), { fieldErrors: [{ pointer, detail: reason }] });
 }

@@ -1,8 +1,8 @@
 import { pipeline } from 'node:stream';
 import { constants, createGzip } from 'node:zlib';
 import { gunzip } from '../../../protocol/archives/decompress.ts';
-import { ByteReader } from '../../../protocol/byte-reader.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { ByteReader } from '../../../protocol/foundation/byte-reader.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 

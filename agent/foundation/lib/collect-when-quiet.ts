@@ -40,9 +40,11 @@ const ownHeap: Heap = {
  * so an idle process would keep the garbage of its last burst for hours. Returns a function that stops.
  */
 export function collectWhenQuiet(clock: Clock, heap = ownHeap): () => void {
-  let [smallestBytes, lastCpuMs] = [0, heap.cpuMs()];
+  let smallestBytes = 0;
+  let lastCpuMs = heap.cpuMs();
   return clock.every(CHECK_MS, async () => {
-    const [sizeBytes, cpuMs] = [heap.sizeBytes(), heap.cpuMs()];
+    const sizeBytes = heap.sizeBytes();
+    const cpuMs = heap.cpuMs();
     const isQuiet = cpuMs - lastCpuMs < QUIET_SHARE * CHECK_MS;
     lastCpuMs = cpuMs;
     smallestBytes = Math.min(smallestBytes, sizeBytes);

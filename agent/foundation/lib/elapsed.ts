@@ -38,7 +38,8 @@ export const countClockSteps = (clock: Clock): number => historyOf(clock).steps;
  */
 export function elapsedMs(clock: Clock, start: string | number): number {
   const { periods, starts } = historyOf(clock);
-  const [atMs, nowMs] = [new Date(start).getTime(), clock.monotonicMs()];
+  const atMs = new Date(start).getTime();
+  const nowMs = clock.monotonicMs();
   let startMs = starts.get(atMs);
   if (startMs === undefined) {
     const past = periods.filter(({ offsetMs }) => atMs - offsetMs <= nowMs + STEP_MIN_MS);

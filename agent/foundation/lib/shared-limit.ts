@@ -93,7 +93,8 @@ export class SharedLimit {
       .slice(0, NAMED_USERS_MAX)
       .map(([name, slots]) => `${name} (${slots.length})`);
     const users = named.length === 0 ? msg('host-limits.others') : named;
-    const [limit, total] = [msg(`host-limits.name-${this.#name}`), this.#holders.size];
+    const limit = msg(`host-limits.name-${this.#name}`);
+    const total = this.#holders.size;
     const used = reached === 'user' ? this.#usedBy('user', user) : this.#usedBy('team', team);
     if (reached === 'total' || used === 0) return msg('host-limits.full', { limit, used: total, users });
     const numbers = { limit, used, capacity: this.#capacity, others: total - used };
@@ -106,7 +107,8 @@ export class SharedLimit {
   #reachedLimit(tenant: Tenant): 'total' | 'team' | 'user' | undefined {
     const { perUser = Infinity, hasOuterLimit = false, adminSlots = 0 } = this.#options;
     const { isAdmin, user } = tenant;
-    const [capacity, total] = [this.#capacity, this.#holders.size];
+    const capacity = this.#capacity;
+    const total = this.#holders.size;
     if (total >= capacity + (isAdmin && isDivided(tenant) ? adminSlots : 0) && !hasOuterLimit) return 'total';
     if (user !== undefined && this.#usedBy('user', user) >= perUser) return 'user';
     if (isAdmin || !isDivided(tenant)) return undefined;

@@ -2,15 +2,16 @@ import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { problemOfError } from '../../../protocol/foundation/problem.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { problemOfError } from '../../../protocol/problem.ts';
 import { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import { FrameSplitter, framed } from './frame-stream.ts';
 import { admitError, admitProblem, gatedCodec } from './worker/input-gate.ts';
 
 export type Bytes = AsyncIterable<Uint8Array>;
 
-const [DATA, END] = [0, 1];
+const DATA = 0;
+const END = 1;
 const DATA_BYTES_MAX = 64 * 1_024;
 const Outcome = Type.Object({ problem: Type.Optional(Problem) });
 const outcomeCodec = gatedCodec(Outcome, 'transfer');

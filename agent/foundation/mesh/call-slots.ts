@@ -22,7 +22,8 @@ export class CallSlots {
     const holder = team === undefined ? method : `team ${team}`;
     const running = this.#running.get(from) ?? [];
     const used = running.filter((each) => each === holder).length;
-    const [capacity, others] = [limits.callsPerPeer, running.length - used];
+    const capacity = limits.callsPerPeer;
+    const others = running.length - used;
     const share = shareOf({ capacity, usedByOthers: others, holder: 'team', teamCount: Infinity });
     if (running.length >= capacity || used >= Math.max(share, team === undefined ? OWN_CALLS_MIN : 1)) {
       if (team === undefined) throw new ShoalError('rate-limited', msg('mesh.too-many-calls'));

@@ -189,7 +189,8 @@ export class Calls {
 
   #checkTarget<Q>(to: HostId, { method, toWorkers }: StreamDefinition<Q>): void {
     if (toWorkers || !this.#deps.isWorker?.(to)) return;
-    const [host, activity] = [this.#deps.hostName(to), msg(`calls.${method}`)];
+    const host = this.#deps.hostName(to);
+    const activity = msg(`calls.${method}`);
     throw new ShoalError('forbidden', msg('workers.call-unsupported', { host, activity }));
   }
 
@@ -199,7 +200,8 @@ export class Calls {
     const error = this.#deps.isWorker?.(to) ? admitError(thrown) : thrown;
     const { code, codedMessage: reason } = error;
     if (code === 'internal' || code === 'not-stored') {
-      const [host, activity] = [this.#deps.hostName(to), msg(`calls.${method}`)];
+      const host = this.#deps.hostName(to);
+      const activity = msg(`calls.${method}`);
       return new ShoalError(code, msg('mesh.host-failed', { host, activity, reason }));
     }
     const isOwn = reason.code === 'mesh.call-timed-out' && reason.params.timeoutMs === timeoutMs;
@@ -207,7 +209,8 @@ export class Calls {
   }
 
   #timeout(to: HostId, method: Method, timeoutMs: number): ShoalError {
-    const [host, seconds] = [this.#deps.hostName(to), Math.round(timeoutMs / 100) / 10];
+    const host = this.#deps.hostName(to);
+    const seconds = Math.round(timeoutMs / 100) / 10;
     return new ShoalError('timeout', msg('mesh.host-timed-out', { host, seconds, activity: msg(`calls.${method}`) }));
   }
 }

@@ -24,7 +24,9 @@ export class CatalogClock {
   }
 
   nowMs(): number {
-    const [wallMs, monotonicMs, wasFollowing] = [this.#clock.nowMs(), this.#clock.monotonicMs(), this.#isFollowing];
+    const wallMs = this.#clock.nowMs();
+    const monotonicMs = this.#clock.monotonicMs();
+    const wasFollowing = this.#isFollowing;
     this.#isFollowing = !isSkewed(wallMs, monotonicMs + this.#offsetMs);
     if (this.#isFollowing) this.#offsetMs = wallMs - monotonicMs;
     else if (wasFollowing) this.diverged.emit();
@@ -32,7 +34,8 @@ export class CatalogClock {
   }
 
   read(): ClockReading {
-    const [catalogMs, { ms, latestWallMs = 0 }] = [this.nowMs(), this.#logical];
+    const catalogMs = this.nowMs();
+    const { ms, latestWallMs = 0 } = this.#logical;
     return { wallMs: this.#clock.nowMs(), catalogMs, latestMs: Math.max(catalogMs, ms, latestWallMs) };
   }
 

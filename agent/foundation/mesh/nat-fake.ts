@@ -1,5 +1,5 @@
+import { contains } from '../../../protocol/foundation/ipv4.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { contains } from '../../../protocol/ipv4.ts';
 import { DEFAULT_NETWORK_RANGE } from '../../../protocol/schemas/traffic/network.ts';
 import { hostInAddress } from './core/host-in-address.ts';
 
@@ -24,7 +24,8 @@ export class FakeNat {
 
   /** Returns the host that answers when `from` dials a multiaddr outside the tunnel. */
   hostAt(from: HostId, multiaddr: string): HostId | undefined {
-    const [ip, lan] = [hostInAddress(multiaddr), this.sites.get(from)?.lan];
+    const ip = hostInAddress(multiaddr);
+    const lan = this.sites.get(from)?.lan;
     const answers = (site: FakeSite) =>
       site.address === ip ? site.lan === undefined || site.lan === lan : site.isForwarded && site.routerAddress === ip;
     return [...this.sites].find(([, site]) => !site.isFirewalled && answers(site))?.[0];
@@ -32,7 +33,8 @@ export class FakeNat {
 
   /** Dials the first multiaddr that leads to `to`. Returns the addresses at both ends, each as the other end sees it. */
   dial(from: HostId, to: HostId, multiaddrs: readonly string[]): { source?: string; target?: string } | undefined {
-    const [site, other] = [this.sites.get(from), this.sites.get(to)];
+    const site = this.sites.get(from);
+    const other = this.sites.get(to);
     if (site === undefined || other === undefined) return {};
     for (const multiaddr of multiaddrs) {
       const target = hostInAddress(multiaddr) ?? '';

@@ -150,7 +150,8 @@ class FakeTransport implements Transport {
     interfaces: () => [this.#network.nat.sites.get(this.hostId)?.address ?? []].flat(),
     globalIpv6: () => this.#network.nat.globalIpv6s.get(this.hostId),
     connectOut: async (peer) => {
-      const [other, source] = [this.#connected.get(peer), this.#dial(peer)?.source];
+      const other = this.#connected.get(peer);
+      const source = this.#dial(peer)?.source;
       if (other !== undefined && source !== undefined) other.#sources.set(this.hostId, source);
     },
     sourceOf: (peer) => this.#sources.get(peer),

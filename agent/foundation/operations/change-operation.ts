@@ -1,4 +1,4 @@
-import { endEvent } from '../../../protocol/operation-messages.ts';
+import { endEvent } from '../../../protocol/foundation/operation-messages.ts';
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Write } from '../catalog/core/verdict.ts';
 import { operationRecords } from '../catalog/records.ts';

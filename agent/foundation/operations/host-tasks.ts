@@ -168,7 +168,8 @@ export class HostTasks {
     const { calls, view, clock } = this.#deps;
     const { operationId, key, signal, interrupted } = step;
     let { claim } = step;
-    let [heardMs, wantedMs] = [clock.monotonicMs(), clock.monotonicMs()];
+    let heardMs = clock.monotonicMs();
+    let wantedMs = clock.monotonicMs();
     for (;;) {
       interrupted.throwIfAborted();
       if (!signal.aborted) wantedMs = clock.monotonicMs();
@@ -221,7 +222,8 @@ export class HostTasks {
     handle: (context: TaskContext) => Promise<unknown>,
   ): Job {
     const { catalog, clock, log } = this.#deps;
-    const [abort, ended] = [new AbortController(), new AbortController()];
+    const abort = new AbortController();
+    const ended = new AbortController();
     const job: Job = { abort, ended, state: { state: 'running', progress: {} }, askedAtMs: clock.monotonicMs() };
     const signal = AbortSignal.any([abort.signal, this.#stopped.signal]);
     const isWanted = () => {

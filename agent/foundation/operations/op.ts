@@ -1,5 +1,5 @@
+import { problemOf, problemOfError } from '../../../protocol/foundation/problem.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
-import { problemOf, problemOfError } from '../../../protocol/problem.ts';
 import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { Write } from '../catalog/core/verdict.ts';

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { holdOf } from '../../../protocol/foundation/step-rows.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import { isSequential, type Operation, type OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { holdOf } from '../../../protocol/step-rows.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { WithExtensions } from '../lib/extensions.ts';
 import type { OperationsApi } from './api.ts';
@@ -71,7 +71,8 @@ export function createOperationsApi(deps: OperationsDeps, extensions: WithExtens
     },
     cancellationOf(id) {
       const { record, kind } = find(id);
-      const [stack, stewardKey] = [stackOf(record), kind.stewardKey(record)];
+      const stack = stackOf(record);
+      const stewardKey = kind.stewardKey(record);
       return { kind: 'operation.cancel', operationId: record.id, stewardKey, ...(stack && { stack }) };
     },
     async retryOf(id, context) {

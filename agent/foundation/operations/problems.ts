@@ -1,7 +1,7 @@
+import { operationName } from '../../../protocol/foundation/operation-messages.ts';
+import type { ProblemKind } from '../../../protocol/health/problem-kinds.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/message.ts';
-import { operationName } from '../../../protocol/operation-messages.ts';
-import type { ProblemKind } from '../../../protocol/problem-kinds.ts';
 import { isSequential, type OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { RecordIndex } from '../catalog/record-index.ts';

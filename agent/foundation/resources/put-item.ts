@@ -1,6 +1,6 @@
 import type { FastifyReply } from 'fastify';
-import { actionOf } from '../../../protocol/actions.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { actionOf } from '../../../protocol/foundation/actions.ts';
 import type { AnyValues } from '../../../protocol/resources/fields.ts';
 import type { ResourceId, ResourceKind, ResourceTypes } from '../../../protocol/resources/resource.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';

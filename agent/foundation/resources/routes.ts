@@ -1,7 +1,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import Type from 'typebox';
-import { actionOf } from '../../../protocol/actions.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { actionOf } from '../../../protocol/foundation/actions.ts';
 import { routeOf } from '../../../protocol/resources/client.ts';
 import { capitalize } from '../../../protocol/resources/columns.ts';
 import { exampleOf, propertiesOf } from '../../../protocol/resources/fields.ts';
@@ -38,7 +38,8 @@ const contextOf = (platform: ResourcesPlatform, request: FastifyRequest): HookCo
 });
 
 function idIn({ params, query }: FastifyRequest): ResourceId {
-  const [{ name }, { team }] = [Object(params), Object(query)];
+  const { name } = Object(params);
+  const { team } = Object(query);
   return { ...(name !== undefined && { name }), ...(team !== undefined && { team }) };
 }
 
@@ -107,7 +108,8 @@ function addChangeRoutes(api: RouteAdder, handled: Handled, platform: ResourcesP
     example: exampleOf(kind.fields),
     returns: { 200: saved, 201: saved },
     async handle(request, reply) {
-      const [id, context] = [idIn(request), contextOf(platform, request)];
+      const id = idIn(request);
+      const context = contextOf(platform, request);
       request.authorize(action, ownerResource(id));
       const isDryRun = request.query.dryRun === 'true';
       const { record, isNew, changed } = await putItem(handled, id, isDryRun, context, reply);

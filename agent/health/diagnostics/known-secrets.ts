@@ -1,4 +1,4 @@
-import { looksSecret } from '../../../protocol/looks-secret.ts';
+import { looksSecret } from '../../../protocol/stacks/looks-secret.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { versionRecords } from '../../workloads/apps/records.ts';
 import type { SecretsServices } from '../../workloads/secrets/index.ts';

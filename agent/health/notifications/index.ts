@@ -28,7 +28,8 @@ export function createNotificationsModule(deps: Omit<NotifierDeps, 'send'> & Cha
   const adds: Implementations<typeof notificationsModule.adds> = {
     *problemCheck({ records }) {
       for (const { value: channel } of records.list(channelRecords.prefix())) {
-        const [{ failure }, { name, team }] = [notifier.statusOf(channel), channel];
+        const { failure } = notifier.statusOf(channel);
+        const { name, team } = channel;
         if (failure === undefined) continue;
         yield {
           kind: 'notification.failing',

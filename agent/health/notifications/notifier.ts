@@ -122,7 +122,9 @@ export class Notifier {
 
   #senderOf(channel: ChannelRecord, revision: string): Sender {
     const { clock, view } = this.#deps;
-    const [id, nowMs, { majority }] = [pathOf(channel), clock.monotonicMs(), view.conditions()];
+    const id = pathOf(channel);
+    const nowMs = clock.monotonicMs();
+    const { majority } = view.conditions();
     const hadOtherSender = elapsedMs(clock, channel.createdAt) > nowMs - this.#startedMs;
     const sender: Sender = this.#senders.get(id) ?? {
       waitsUntilMs: Math.max(nowMs + TAKEOVER_MS, hadOtherSender ? this.#startedMs + HANDOVER_MS : 0),

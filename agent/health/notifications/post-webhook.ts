@@ -1,5 +1,5 @@
-import type { AllowList } from '../../../protocol/egress.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import type { AllowList } from '../../../protocol/foundation/egress.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { resolveDestination, serverOf, type UserDestination } from '../../foundation/access/destination.ts';
 import { failureCodeOf, HttpClient, type HttpResponse } from '../../foundation/access/http-client.ts';

@@ -1,6 +1,6 @@
 import { connect, isIPv6 } from 'node:net';
 import { rootCertificates } from 'node:tls';
-import { type AllowList, allowsDestination } from '../../../protocol/egress.ts';
+import { type AllowList, allowsDestination } from '../../../protocol/foundation/egress.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { TypeOf } from '../../../protocol/resources/resource.ts';
 import type { smtp } from '../../../protocol/schemas/health/notification-settings.ts';

@@ -1,7 +1,7 @@
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
+import { bySeverity } from '../../../protocol/health/problem-kinds.ts';
 import { formatMessage } from '../../../protocol/messages/message.ts';
-import { bySeverity } from '../../../protocol/problem-kinds.ts';
 import { notificationLimits } from '../../../protocol/schemas/health/notification.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
@@ -25,7 +25,8 @@ export interface TrackerDeps extends ProblemsServices, Pick<HostsServices, 'cont
 }
 
 function textOf({ message, evidence, next }: FoundProblem): string {
-  const [{ start, end }, text] = [EVIDENCE_LENGTH, evidence ? formatMessage(evidence) : ''];
+  const { start, end } = EVIDENCE_LENGTH;
+  const text = evidence ? formatMessage(evidence) : '';
   const shortened = text.length > start + end ? `${text.slice(0, start)} … ${text.slice(-end)}` : text;
   return [formatMessage(message), shortened, `Next: ${next}`].filter(Boolean).join('\n');
 }
@@ -33,7 +34,8 @@ function textOf({ message, evidence, next }: FoundProblem): string {
 /** Keeps the incidents up to date on the steward while a channel exists, and returns a function that lists them. */
 export function trackIncidents(deps: TrackerDeps, onChange: () => void): () => readonly Incident[] {
   const { catalog, clock, problemList, withEvidence } = deps;
-  let [problems, incidents]: [readonly FoundProblem[], readonly Incident[]] = [[], []];
+  let problems: readonly FoundProblem[] = [];
+  let incidents: readonly Incident[] = [];
   // A failing channel would get the message about itself only once it works again.
   const isAlert = ({ kind, severity, at }: FoundProblem) =>
     severity !== 'info' && kind !== 'notification.failing' && (at === undefined || elapsedMs(clock, at) < RECENT_MS);

@@ -1,6 +1,6 @@
+import type { ProblemKind } from '../../../protocol/health/problem-kinds.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { fromDetail } from '../../../protocol/messages/message.ts';
-import type { ProblemKind } from '../../../protocol/problem-kinds.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { eventKinds } from '../../foundation/events/records.ts';

@@ -1,11 +1,11 @@
 import { stripVTControlCharacters } from 'node:util';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { textMaskOf } from '../../../protocol/mask-text.ts';
+import { textMaskOf } from '../../../protocol/foundation/mask-text.ts';
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
+import { bySeverity } from '../../../protocol/health/problem-kinds.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
-import { bySeverity } from '../../../protocol/problem-kinds.ts';
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import { HIDDEN, mapFreeText } from '../../foundation/access/core/hide-config.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { severities } from '../../../protocol/problem-kinds.ts';
+import { severities } from '../../../protocol/health/problem-kinds.ts';
 import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
 import { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';

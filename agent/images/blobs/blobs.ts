@@ -1,5 +1,5 @@
 import type { Digest } from '../../../protocol/digest.ts';
-import type { AllowList } from '../../../protocol/egress.ts';
+import type { AllowList } from '../../../protocol/foundation/egress.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { BlobPieces, BlobStoreEvent, PutPiece, StoredBlob, StoreUsage, Upload } from './blob-store/blob-store.ts';
 

@@ -57,7 +57,8 @@ export function createBlobsModule(deps: BlobsModuleDeps) {
   const usage = new UsageReporter(common);
   const localIndex = new LocalBlobIndex(common);
   const pieceArrived = new Emitter<[]>();
-  const [records, heldTickets] = [catalogViewOf(catalog), new HeldTickets()];
+  const records = catalogViewOf(catalog);
+  const heldTickets = new HeldTickets();
   const swarm = new Swarm({
     ...common,
     records,
@@ -148,7 +149,8 @@ function followMembers(
     if (view.isWorker(hostId)) return;
     if (status === 'dead' || status === 'left') for (const each of transfers) each.gone(hostId);
     if (status === 'alive') {
-      const [before, incarnation] = [incarnations.get(hostId), view.host(hostId)?.incarnation ?? 0];
+      const before = incarnations.get(hostId);
+      const incarnation = view.host(hostId)?.incarnation ?? 0;
       incarnations.set(hostId, incarnation);
       if (before !== undefined && isNewRun(before, incarnation)) localIndex.trackerRestarted(hostId);
       // A suspect that was never seen, such as a host that is still being installed, has counted as down until now.

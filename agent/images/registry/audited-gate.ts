@@ -1,5 +1,5 @@
 import { errors, ShoalError } from '../../../protocol/errors.ts';
-import { namespaceOf } from '../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../protocol/images/image-reference.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import type { AuditLog } from '../../foundation/audit/audit-log.ts';
@@ -45,7 +45,8 @@ export class AuditedGate {
     );
     if (token === gate.engineToken) return token;
     const actor = this.#actorOf({ token, address, isMirrored: false });
-    const [key, nowMs] = [`${actor} ${address}`, clock.monotonicMs()];
+    const key = `${actor} ${address}`;
+    const nowMs = clock.monotonicMs();
     if (nowMs - (this.#loginAtMs.get(key) ?? Number.NEGATIVE_INFINITY) < LOGIN_INTERVAL_MS) return token;
     if (this.#loginAtMs.size >= RECENT_LOGINS_MAX) this.#loginAtMs.clear();
     this.#loginAtMs.set(key, nowMs);

@@ -1,4 +1,4 @@
-import { namespaceOf } from '../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';

@@ -1,5 +1,5 @@
 import type { Digest } from '../../../protocol/digest.ts';
-import { upstreamOf } from '../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../protocol/images/image-reference.ts';
 import type { Image, ImageLineage, RelatedImage } from '../../../protocol/schemas/images/image.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import { addedLayers, type LayerChains, layerChainsOf } from './core/lineage.ts';

@@ -1,13 +1,13 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { imagesOf } from '../../../protocol/extra-containers.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { upstreamOf } from '../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { TagRecord } from '../../../protocol/schemas/images/image.ts';
 import { imageCleanup } from '../../../protocol/schemas/images/image-settings.ts';
 import type { UnusedImage } from '../../../protocol/schemas/images/registry-storage.ts';
 import { formatBytes } from '../../../protocol/units.ts';
+import { imagesOf } from '../../../protocol/workloads/extra-containers.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { readSetting } from '../../foundation/catalog/core/resource-records.ts';
 import { stackNameOf } from '../../foundation/catalog/core/stack-id.ts';
@@ -146,7 +146,8 @@ export class GarbageCollector {
   /** Lists the tags of stacks that sweeps delete once their grace period has passed. */
   async unusedImages(): Promise<UnusedImage[]> {
     const { images, clock } = this.#deps;
-    const [used, pace] = [await this.#readUses(), createPacer(clock)];
+    const used = await this.#readUses();
+    const pace = createPacer(clock);
     const found: UnusedImage[] = [];
     for (const repository of images.repositories()) {
       await pace();

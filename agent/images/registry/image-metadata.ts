@@ -1,5 +1,5 @@
 import type { Digest } from '../../../protocol/digest.ts';
-import { upstreamOf } from '../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../protocol/images/image-reference.ts';
 import type { ManifestRecord, RepositoryRecord, TagRecord } from '../../../protocol/schemas/images/image.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { historyOf, type KeyPrefix, type RecordKey } from '../../foundation/catalog/core/record-kind.ts';

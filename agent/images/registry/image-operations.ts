@@ -122,6 +122,7 @@ function onEachHost<Input extends { readonly hosts: readonly Target[] }>(
 /** Returns the name of each batch's step, such as `run-on-hosts 101-200`, and its hosts. */
 const batchesOf = (hosts: readonly Target[]): [StepName, readonly Target[]][] =>
   Array.from({ length: Math.ceil(hosts.length / BATCH_HOSTS) }, (_, index) => {
-    const [start, end] = [index * BATCH_HOSTS, Math.min((index + 1) * BATCH_HOSTS, hosts.length)];
+    const start = index * BATCH_HOSTS;
+    const end = Math.min((index + 1) * BATCH_HOSTS, hosts.length);
     return [`run-on-hosts ${start + 1}-${end}`, hosts.slice(start, end)];
   });

@@ -6,7 +6,7 @@ import {
   isRepository,
   parseImageReference,
   upstreamOf,
-} from '../../../protocol/image-reference.ts';
+} from '../../../protocol/images/image-reference.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { ManifestRecord } from '../../../protocol/schemas/images/image.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';

@@ -1,6 +1,7 @@
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
+import { namespaceOf, upstreamOf } from '../../../protocol/images/image-reference.ts';
+import { parseCachedName } from '../../../protocol/images/upstream-cache.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type {
@@ -15,7 +16,6 @@ import type {
   Transfer,
 } from '../../../protocol/schemas/images/image.ts';
 import type { Repository, UnusedImage } from '../../../protocol/schemas/images/registry-storage.ts';
-import { parseCachedName } from '../../../protocol/upstream-cache.ts';
 import { listOwners } from '../../foundation/access/core/access.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
@@ -79,7 +79,8 @@ export class ImageViews implements ImagePlatform {
     const { images } = this.#deps;
     const settings = images.settingsOf(name);
     const counted = new Set<Digest>();
-    let [manifests, sizeBytes] = [0, 0];
+    let manifests = 0;
+    let sizeBytes = 0;
     let pushedAt: string | undefined;
     for (const manifest of images.each(manifestRecords.prefix(name))) {
       manifests += 1;

@@ -1,7 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { MeshId } from '../../../protocol/ids.ts';
-import { nameInPath, parseResolvedImage, resolvedImage } from '../../../protocol/image-reference.ts';
+import { nameInPath, parseResolvedImage, resolvedImage } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { HostBlobs, PullProgress } from '../../../protocol/schemas/foundation/host.ts';
 import { imageLimits } from '../../../protocol/schemas/images/image-settings.ts';

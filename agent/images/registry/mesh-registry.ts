@@ -1,11 +1,11 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
+import { namespaceOf, upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord } from '../../../protocol/schemas/images/image.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { CommandService } from '../../foundation/catalog/command-service.ts';
@@ -169,7 +169,8 @@ export class MeshRegistry implements RegistryBackend {
     await blobs.write(bytes, digest);
     await replication.replicate({ digest, sizeBytes: bytes.length });
     const config = await this.#readConfig(facts);
-    const [revision, platform] = [facts.revision ?? revisionOfConfig(config), platformText(config)];
+    const revision = facts.revision ?? revisionOfConfig(config);
+    const platform = platformText(config);
     const manifest = { ...facts, ...(revision && { revision }), ...(platform && { platform }) };
     await this.#run({ kind: 'image.push', repository, manifest, ...withoutUndefined({ tag, builtBy }) }, caller);
     this.#pending.referenced(

@@ -1,5 +1,5 @@
 import type { Digest } from '../../../protocol/digest.ts';
-import { namespaceOf } from '../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../protocol/images/image-reference.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';
 import type { SizedBlob } from '../blobs/replication/replication.ts';

@@ -1,6 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { upstreamOf } from '../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Descriptor, ManifestRecord } from '../../../protocol/schemas/images/image.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';

@@ -14,7 +14,8 @@ export function* findImageProblems({ view }: CheckedState, replications: readonl
     if (status !== 'alive' || record?.blobs === undefined) continue;
     const { budgetedBytes = 0, quotaBytes, diskFreeBytes } = record.blobs;
     const pinnedBytes = Math.max(0, record.blobs.pinnedBytes - budgetedBytes);
-    const [kind, limitBytes] = ['image.store-full', quotaBytes * PINNED_SHARE_MAX] as const;
+    const kind = 'image.store-full';
+    const limitBytes = quotaBytes * PINNED_SHARE_MAX;
     const params = { host, used: formatBytes(pinnedBytes), limit: formatBytes(limitBytes) };
     if (diskFreeBytes === 0) yield { kind, hostId, message: msg('problems.no-image-space', { host }) };
     else if (pinnedBytes > limitBytes * ALMOST_FULL)

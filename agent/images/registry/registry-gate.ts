@@ -1,6 +1,6 @@
 import { timingSafeEqual } from 'node:crypto';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { isRepository, namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
+import { isRepository, namespaceOf, upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { hashOf, newApiToken } from '../../foundation/access/api-token.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { upstreamOf } from '../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { imageBucket, imageCleanup, imageLimits } from '../../../protocol/schemas/images/image-settings.ts';
 import { upstreams } from '../../../protocol/schemas/images/upstream.ts';

@@ -1,10 +1,10 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { DOCKER_HUB, type UpstreamName, upstreamOf } from '../../../protocol/image-reference.ts';
+import { DOCKER_HUB, type UpstreamName, upstreamOf } from '../../../protocol/images/image-reference.ts';
+import { HUB_URL } from '../../../protocol/images/replication-target.ts';
+import { parseCachedName } from '../../../protocol/images/upstream-cache.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { HUB_URL } from '../../../protocol/replication-target.ts';
 import type { UpstreamRecord } from '../../../protocol/schemas/images/upstream.ts';
 import { upstreams } from '../../../protocol/schemas/images/upstream.ts';
-import { parseCachedName } from '../../../protocol/upstream-cache.ts';
 import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';

@@ -1,12 +1,12 @@
 import Type from 'typebox';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { imagesOf } from '../../../protocol/extra-containers.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { parseResolvedImage, upstreamOf } from '../../../protocol/image-reference.ts';
+import { parseResolvedImage, upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { DigestSchema, ManifestRecord, RepositoryName } from '../../../protocol/schemas/images/image.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
+import { imagesOf } from '../../../protocol/workloads/extra-containers.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { gunzip } from '../../../protocol/archives/decompress.ts';
-import { ByteReader } from '../../../protocol/byte-reader.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { ByteReader } from '../../../protocol/foundation/byte-reader.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommitResult } from '../../../protocol/schemas/inspection/container-files.ts';
@@ -77,7 +77,8 @@ async function storeLayer(
   reader: ByteReader,
   onProgress: (sizeBytes: number) => void,
 ) {
-  const [compressed, plain] = [createHash('sha256'), createHash('sha256')];
+  const compressed = createHash('sha256');
+  const plain = createHash('sha256');
   const { id } = await blobs.beginUpload();
   let size = 0;
   // `gunzip` would take any other error of its input for a damaged file.

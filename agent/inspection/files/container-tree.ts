@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { ShoalError } from '../../../protocol/errors.ts';
-import type { DirectoryEntry, FileInfo, FileTree } from '../../../protocol/file-tree.ts';
+import type { DirectoryEntry, FileInfo, FileTree } from '../../../protocol/inspection/file-tree.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { parseEntries } from './core/file-script.ts';

@@ -1,6 +1,6 @@
 import { addAbortSignal } from 'node:stream';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { isRepository, parseImageReference, upstreamOf } from '../../../protocol/image-reference.ts';
+import { isRepository, parseImageReference, upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import type { CommitRequest, FileAccess } from '../../../protocol/schemas/inspection/container-files.ts';
@@ -46,7 +46,7 @@ export class MeshFiles implements FilesPlatform {
     const tree = await this.#openTree(this.#find(container, context), access, context);
     // Once the response has started, it cannot carry the reason for a failure.
     await tree.checkReadable(path);
-    const { packFiles } = await import('../../../protocol/file-archive.ts');
+    const { packFiles } = await import('../../../protocol/inspection/file-archive.ts');
     return packFiles(tree, path);
   }
 
@@ -57,7 +57,7 @@ export class MeshFiles implements FilesPlatform {
     context: FileContext,
   ) {
     const tree = await this.#openTree(this.#find(container, context), access, context);
-    const { unpackFiles } = await import('../../../protocol/file-archive.ts');
+    const { unpackFiles } = await import('../../../protocol/inspection/file-archive.ts');
     return unpackFiles(tree, path, file);
   }
 

@@ -1,6 +1,6 @@
 import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
-import { problemOfError } from '../../../protocol/problem.ts';
+import { problemOfError } from '../../../protocol/foundation/problem.ts';
 import { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import {
   CommitRequest,

@@ -1,4 +1,4 @@
-import { isJob } from '../../../protocol/run-state.ts';
+import { isJob } from '../../../protocol/workloads/run-state.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';

@@ -1,8 +1,8 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { isActive, isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
+import { isActive, isJob } from '../../../protocol/workloads/run-state.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { historyOf } from '../../foundation/catalog/core/record-kind.ts';
 import { isReachable, type PlacedContainer } from '../../foundation/hosts/core/placed-container.ts';
@@ -166,7 +166,8 @@ export class JobController {
 
   /** Checks whether the last attempt has run for longer than the timeout. Pulling the image does not count. */
   #isOverdue(run: Run): boolean {
-    const [timeoutMs, startedAt] = [this.#settingsOf(run)?.timeoutMs, run.attempts.at(-1)?.startedAt];
+    const timeoutMs = this.#settingsOf(run)?.timeoutMs;
+    const startedAt = run.attempts.at(-1)?.startedAt;
     if (timeoutMs === undefined || startedAt === undefined) return false;
     return this.#isDue(timeoutMs - elapsedMs(this.#deps.clock, startedAt));
   }

@@ -1,10 +1,10 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { MAIN } from '../../../protocol/extra-containers.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
-import { isActive } from '../../../protocol/run-state.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';
 import type { Attempt, Run } from '../../../protocol/schemas/workloads/run.ts';
+import { MAIN } from '../../../protocol/workloads/extra-containers.ts';
+import { isActive } from '../../../protocol/workloads/run-state.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { Watchers } from '../../foundation/catalog/watchers.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
@@ -50,7 +50,8 @@ export class RunLogs {
       if (attempt === undefined) return;
       if (!canRead() || (attempt.outcome !== undefined && attempt.startedAt === undefined)) continue;
       // The log of a lost host would never end.
-      const [lost, done] = [new AbortController(), new AbortController()];
+      const lost = new AbortController();
+      const done = new AbortController();
       const isLost = () => current() === undefined || attemptNow()?.outcome === 'unknown';
       const follow = options.follow && !isLost();
       if (follow) void this.#until(isLost, done.signal).then(() => lost.abort());

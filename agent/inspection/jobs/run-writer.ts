@@ -1,7 +1,7 @@
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
-import { isActive } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
+import { isActive } from '../../../protocol/workloads/run-state.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';

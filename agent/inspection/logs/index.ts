@@ -1,7 +1,7 @@
-import { containerKey } from '../../../protocol/extra-containers.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import type { LogPositions } from '../../../protocol/schemas/inspection/logs.ts';
+import { containerKey } from '../../../protocol/workloads/extra-containers.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';

@@ -1,6 +1,5 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { containerKey, extraName, MAIN } from '../../../protocol/extra-containers.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import {
@@ -13,6 +12,7 @@ import {
   LogRecord,
   type LogRequest,
 } from '../../../protocol/schemas/inspection/logs.ts';
+import { containerKey, extraName, MAIN } from '../../../protocol/workloads/extra-containers.ts';
 import { checkHostAvailable } from '../../foundation/hosts/check-host-available.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { hostsThatRan, queryAllHosts } from '../../foundation/hosts/query-all-hosts.ts';

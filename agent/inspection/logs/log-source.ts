@@ -1,10 +1,10 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { selectContainer } from '../../../protocol/extra-containers.ts';
+import { timestampKey } from '../../../protocol/inspection/log-position.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { timestampKey } from '../../../protocol/log-position.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import { type LogRecord, LogRequest } from '../../../protocol/schemas/inspection/logs.ts';
+import { selectContainer } from '../../../protocol/workloads/extra-containers.ts';
 import type { Engine, LogRange } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { pause } from '../../foundation/lib/pause.ts';
@@ -94,7 +94,8 @@ export class LogSource {
     const sources = history.sourcesOf(container, original, signal);
     const isNew = ({ at = '~', stream = 'stdout' }: LogRecord) => at > (request.positions?.[stream] ?? '');
     const beganAt = new Date(clock.nowMs()).toISOString().replace('Z', '000000Z');
-    let [last, hasExited] = [request.after ?? '', false];
+    let last = request.after ?? '';
+    let hasExited = false;
     async function* existing(batches: Records) {
       for await (const records of batches) {
         const newRecords = after(request.after ?? '', records);

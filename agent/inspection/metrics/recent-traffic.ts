@@ -1,7 +1,7 @@
 import Type from 'typebox';
-import { RECENT_APPS_MAX, RECENT_HOURS } from '../../../protocol/recent-traffic.ts';
 import { HourlyCounts, type RecentTraffic } from '../../../protocol/schemas/traffic/traffic.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import { RECENT_APPS_MAX, RECENT_HOURS } from '../../../protocol/traffic/recent-traffic.ts';
 import { membersOf, queryAllHosts } from '../../foundation/hosts/query-all-hosts.ts';
 import { defineCall } from '../../foundation/mesh/define-call.ts';
 import { requestsFormat } from './core/formats.ts';

@@ -49,7 +49,9 @@ export class TrafficRecorder {
   /** Records what the proxy has counted since the previous call. */
   observe(stats: ProxyStats): void {
     const { store, servedRoutes, clock } = this.#deps;
-    const [before, atMs, nowMs] = [this.#last, clock.monotonicMs(), clock.nowMs()];
+    const before = this.#last;
+    const atMs = clock.monotonicMs();
+    const nowMs = clock.nowMs();
     const newSinceMs = Math.max(this.#observedAtMs, nowMs - GAP_MS);
     [this.#last, this.#observedAtMs] = [{ stats, atMs }, nowMs];
     const isContinued = before !== undefined && atMs - before.atMs <= GAP_MS;

@@ -1,7 +1,7 @@
-import { containerKey, containerNamesOf, selectContainer } from '../../../protocol/extra-containers.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import { containerSpanMs, type UsageHistory } from '../../../protocol/schemas/inspection/usage.ts';
+import { containerKey, containerNamesOf, selectContainer } from '../../../protocol/workloads/extra-containers.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Controllers } from '../../foundation/lib/controllers/controller.ts';
@@ -124,7 +124,8 @@ export class UsageSampler {
   /** Adds the host's sample and the total of each app to the history on disk. */
   #storeRound(): void {
     const { store, containers, clock } = this.#deps;
-    const [latest, nowMs] = [this.containers, clock.nowMs()];
+    const latest = this.containers;
+    const nowMs = clock.nowMs();
     if (this.host !== undefined) store.add(usageFormat, {}, usageValueOf([this.host.sample]), nowMs);
     for (const [appUid, own] of Map.groupBy(containers(), ({ appUid }) => appUid)) {
       const samples = own.map(({ id }) => latest.get(id)?.sample).filter((sample) => sample !== undefined);

@@ -24,7 +24,7 @@ export interface ShellPlatform {
   list(container: string, actor: Actor): Promise<readonly ShellSession[]>;
   close(container: string, sessionId: string, actor: Actor): Promise<ShellSession>;
   /**
-   * Returns a stream of length-prefixed frames (`protocol/shell-frames.ts`). The ticket is the only credential.
+   * Returns a stream of length-prefixed frames (`protocol/inspection/shell-frames.ts`). The ticket is the only credential.
    *
    * @param admit is told whose shares a valid ticket uses, and throws to refuse the connection
    */

@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from '@fastify/websocket';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { problemOfError } from '../../../protocol/foundation/problem.ts';
+import { decodeShellFrame, encodeShellFrame } from '../../../protocol/inspection/shell-frames.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { problemOfError } from '../../../protocol/problem.ts';
-import { decodeShellFrame, encodeShellFrame } from '../../../protocol/shell-frames.ts';
 import { admitProblem, parseLimited } from '../../foundation/mesh/worker/input-gate.ts';
 
 /** The ping interval. Proxies typically close a connection that is idle for a minute. */

@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { problemOfError } from '../../../protocol/foundation/problem.ts';
+import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../protocol/inspection/shell-frames.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { problemOfError } from '../../../protocol/problem.ts';
-import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../protocol/shell-frames.ts';
 import type { Exec } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';

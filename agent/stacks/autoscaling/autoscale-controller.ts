@@ -1,6 +1,6 @@
-import { settingOf, targetsOf } from '../../../protocol/autoscale-settings.ts';
 import type { Autoscaler, AutoscaleStatus } from '../../../protocol/schemas/stacks/autoscale.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import { settingOf, targetsOf } from '../../../protocol/stacks/autoscale-settings.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';

@@ -42,7 +42,8 @@ export type CollectLoad = (containers: readonly PlacedContainer[], apps: readonl
 /** Creates the function that collects load, with at most one call per host. All hosts are asked only for traffic. */
 export function createLoadCollector({ calls, view, localUsage, localRequestRates }: LoadCollectorDeps): CollectLoad {
   calls.serve(loadCall, ({ containers, apps }) => {
-    const [usage, rates] = [localUsage(), localRequestRates()];
+    const usage = localUsage();
+    const rates = localRequestRates();
     return {
       usage: containers.flatMap((id) => {
         const found = usage.get(id);

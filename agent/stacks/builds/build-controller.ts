@@ -1,7 +1,7 @@
-import { deployedApps, queueName } from '../../../protocol/build-summary.ts';
 import type { ReservationId } from '../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import type { Build } from '../../../protocol/schemas/stacks/build.ts';
+import { deployedApps, queueName } from '../../../protocol/stacks/build-summary.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Result } from '../../foundation/lib/controllers/controller.ts';
@@ -73,7 +73,8 @@ export class BuildController {
   async #reconcile(key: string, signal: AbortSignal): Promise<Result> {
     const build = this.#latest(key);
     if (build === undefined) return void this.#progress.delete(key);
-    const [attempt, known] = [currentAttempt(build), this.#progress.get(key)];
+    const attempt = currentAttempt(build);
+    const known = this.#progress.get(key);
     const progress = known && known.claimId === attempt?.claimId ? known : { claimId: attempt?.claimId };
     this.#progress.set(key, progress);
     return attempt ? this.#follow(build, attempt, progress, signal) : this.#place(build, progress, signal);

@@ -126,7 +126,8 @@ export class BuildLogs {
   }
 
   #holders(attempt: Attempt, copies: number): HostId[] {
-    const [{ claimId }, hostId] = [attempt, runnerOf(attempt)];
+    const { claimId } = attempt;
+    const hostId = runnerOf(attempt);
     const alive = this.#deps.view.aliveIds();
     const others = alive.filter((id) => id !== hostId);
     return [...alive.filter((id) => id === hostId), ...rank(claimId, others, copies)];

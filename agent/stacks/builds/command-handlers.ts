@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { namespaceOf } from '../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { BuildDefinitionSpec, GitAuth } from '../../../protocol/schemas/stacks/build-definition.ts';

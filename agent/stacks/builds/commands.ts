@@ -1,6 +1,6 @@
-import { buildOptionsOf } from '../../../protocol/build-summary.ts';
-import { namespaceOf } from '../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { buildOptionsOf } from '../../../protocol/stacks/build-summary.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';

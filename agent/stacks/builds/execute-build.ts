@@ -1,8 +1,8 @@
-import { COMPOSE_BUILD_TAG, queueName } from '../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
 import type { Build, BuildRecord, BuildResult } from '../../../protocol/schemas/stacks/build.ts';
 import type { Detection } from '../../../protocol/schemas/stacks/build-detection.ts';
+import { COMPOSE_BUILD_TAG, queueName } from '../../../protocol/stacks/build-summary.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
 import { TEAMLESS_PUSH } from '../../foundation/access/core/push-actors.ts';

@@ -1,7 +1,7 @@
-import { refPatterns } from '../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { GitSource } from '../../../protocol/schemas/stacks/build-definition.ts';
+import { refPatterns } from '../../../protocol/stacks/build-summary.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
 import { byVersion, matchesRef, REFS_MAX, selectRef } from './core/refs.ts';

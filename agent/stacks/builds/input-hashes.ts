@@ -94,7 +94,8 @@ function inputsOf(recipe: ResolvedRecipe, commit: string | undefined): Dockerfil
 }
 
 async function hashFiles(entries: ContextEntries, { sources }: DockerfileInputs) {
-  const [read, all] = [createHash('sha256'), createHash('sha256')];
+  const read = createHash('sha256');
+  const all = createHash('sha256');
   let isLinkFollowed = false;
   let count = 0;
   for (const [path, { type, mode, id, sizeBytes }] of entries) {

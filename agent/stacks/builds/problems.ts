@@ -1,10 +1,10 @@
-import { queueName } from '../../../protocol/build-summary.ts';
+import { operationName } from '../../../protocol/foundation/operation-messages.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/message.ts';
-import { operationName } from '../../../protocol/operation-messages.ts';
 import { isSequential } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Build } from '../../../protocol/schemas/stacks/build.ts';
 import type { DeployRecord } from '../../../protocol/schemas/stacks/deploy.ts';
+import { queueName } from '../../../protocol/stacks/build-summary.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';

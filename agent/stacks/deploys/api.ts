@@ -1,4 +1,4 @@
-import type { Values } from '../../../protocol/mask-text.ts';
+import type { Values } from '../../../protocol/foundation/mask-text.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Stack, StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import type { FieldChange, StackDiff } from '../../../protocol/schemas/stacks/stack-review.ts';

@@ -42,7 +42,8 @@ export async function deleteApps(
   names: readonly string[],
   declared: readonly PinnedApp[] = [],
 ): Promise<void> {
-  const [first, others] = [names.slice(0, APPS_WITH_OWN_STEP), names.slice(APPS_WITH_OWN_STEP)];
+  const first = names.slice(0, APPS_WITH_OWN_STEP);
+  const others = names.slice(APPS_WITH_OWN_STEP);
   const deletionOf = (app: string): Command => ({ kind: 'app.delete', stack: op.stack, app });
   const deleteApp = (name: string) => async (step: StackStep) => {
     const dependents = declared.filter(({ dependsOn = [] }) => dependsOn.some(({ app }) => app === name));

@@ -1,11 +1,11 @@
-import { endedOf } from '../../../protocol/ended-replicas.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
-import { isAwaitedRoute, keepsContainers } from '../../../protocol/route-ports.ts';
-import { isActive } from '../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
+import { isAwaitedRoute, keepsContainers } from '../../../protocol/traffic/route-ports.ts';
+import { endedOf } from '../../../protocol/workloads/ended-replicas.ts';
+import { isActive } from '../../../protocol/workloads/run-state.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { routeIdOf } from '../../traffic/ingress/core/route-decisions.ts';

@@ -1,11 +1,11 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { ComposeSource } from '../../../protocol/schemas/stacks/stack-source.ts';
-import { hashSeed, listingOf, packSeed, type SeedItem } from '../../../protocol/seed-archive.ts';
+import { hashSeed, listingOf, packSeed, type SeedItem } from '../../../protocol/storage/seed-archive.ts';
+import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { seedsOf } from '../../storage/archives/core/seeds.ts';
 import { seedRecords } from '../../storage/archives/records.ts';
 import { COMPARE_MS } from '../../storage/archives/seeds.ts';

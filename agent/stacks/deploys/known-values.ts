@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
-import { textMaskOf, type Values } from '../../../protocol/mask-text.ts';
+import { textMaskOf, type Values } from '../../../protocol/foundation/mask-text.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
+import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { HIDDEN, mapFreeText } from '../../foundation/access/core/hide-config.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
 import { linksOf } from '../../traffic/network/core/database-links.ts';

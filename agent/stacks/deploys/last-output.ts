@@ -1,8 +1,8 @@
-import { withoutRepeats } from '../../../protocol/crash-loop.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { fromDetail, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
+import { withoutRepeats } from '../../../protocol/workloads/crash-loop.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';
 import { maskOutput } from './known-values.ts';
 import type { StackStep } from './stack-step.ts';

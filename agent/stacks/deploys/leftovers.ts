@@ -1,6 +1,6 @@
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
+import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import type { ChangeSet } from './core/change-set.ts';
 import { appsToKeep, firstStartOf, hasData } from './core/first-starts.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';

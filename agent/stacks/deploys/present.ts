@@ -1,11 +1,11 @@
 import type { Digest } from '../../../protocol/digest.ts';
-import { countFinished } from '../../../protocol/ended-replicas.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { upstreamOf } from '../../../protocol/image-reference.ts';
-import { namedFirst, sitesFirst } from '../../../protocol/main-url.ts';
+import { upstreamOf } from '../../../protocol/images/image-reference.ts';
 import type { Deploy } from '../../../protocol/schemas/stacks/deploy.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
 import type { DeployState, StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
+import { namedFirst, sitesFirst } from '../../../protocol/stacks/main-url.ts';
+import { countFinished } from '../../../protocol/workloads/ended-replicas.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { manifestRecords } from '../../images/registry/records.ts';
@@ -95,7 +95,8 @@ export function dependenciesOf(deps: StacksDeps, name: string): Dependencies {
 }
 
 export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
-  const [{ deploys }, fields] = [record, withoutDeploys(record)];
+  const { deploys } = record;
+  const fields = withoutDeploys(record);
   const { records, platform } = deps;
   const stack = fields.name;
   const dependencies = dependenciesOf(deps, stack);

@@ -1,9 +1,9 @@
 import { createHmac } from 'node:crypto';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import type { StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
+import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';

@@ -1,5 +1,5 @@
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
+import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { checkRestrictedFields } from '../../foundation/access/core/access.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';

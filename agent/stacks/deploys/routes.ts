@@ -89,7 +89,8 @@ export const stackRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platfo
     },
     returns: StackDiff,
     handle(request) {
-      const [{ stack }, { to, deploy }] = [request.params, request.query];
+      const { stack } = request.params;
+      const { to, deploy } = request.query;
       if ((to === undefined) === (deploy === undefined))
         throw new ShoalError('invalid-request', msg('stacks.diff-needs-one'));
       if (to === undefined) return platform.stacks.diffDeploy(stack, Number(deploy));

@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { isActive } from '../../../protocol/run-state.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
+import { isActive } from '../../../protocol/workloads/run-state.ts';
 import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { runsOf } from '../../workloads/apps/core/runs.ts';

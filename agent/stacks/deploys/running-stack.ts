@@ -1,10 +1,10 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { extrasOf, mapExtras } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StackApp } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { ExtraSpec, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { extrasOf, mapExtras } from '../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { liveRoutes } from '../../traffic/ingress/core/live-routes.ts';

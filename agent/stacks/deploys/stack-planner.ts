@@ -1,12 +1,12 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../protocol/route-syntax.ts';
-import { isJob } from '../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackRisk } from '../../../protocol/schemas/stacks/stack-review.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
+import { formatRoute } from '../../../protocol/traffic/route-syntax.ts';
+import { isJob } from '../../../protocol/workloads/run-state.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';
 import { encryptPlugin } from '../../storage/volumes/plugin-options.ts';

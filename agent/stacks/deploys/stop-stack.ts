@@ -1,8 +1,8 @@
-import { countFinished, endedOf } from '../../../protocol/ended-replicas.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { isJob } from '../../../protocol/run-state.ts';
 import type { StackStop } from '../../../protocol/schemas/workloads/stack.ts';
-import { isAsleep } from '../../../protocol/sleep.ts';
+import { isAsleep } from '../../../protocol/stacks/sleep.ts';
+import { countFinished, endedOf } from '../../../protocol/workloads/ended-replicas.ts';
+import { isJob } from '../../../protocol/workloads/run-state.ts';
 import { isGone, isReachable, isSettled } from '../../foundation/hosts/core/placed-container.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';

@@ -1,8 +1,8 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import type { ChangeSet, PinnedApp } from './core/change-set.ts';

@@ -1,10 +1,10 @@
 import { noticeOf } from '../../../protocol/compose/notices.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { extrasOf, mapExtras } from '../../../protocol/extra-containers.ts';
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { OverrideSelector } from '../../../protocol/schemas/stacks/stack-review.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
+import { extrasOf, mapExtras } from '../../../protocol/workloads/extra-containers.ts';
 import { deployStateOf, noDeploysOf } from '../../workloads/apps/core/stacks.ts';
 import { declaredDocumentOf, type PinnedApp } from './core/change-set.ts';
 import {

@@ -1,9 +1,9 @@
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
+import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { findStep } from '../../foundation/operations/core/steps.ts';
 import type { Op } from '../../foundation/operations/op.ts';
 import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';

@@ -1,9 +1,9 @@
-import { PROBATION_MS } from '../../../protocol/deploy-history.ts';
 import { errors, ShoalError } from '../../../protocol/errors.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { DeployRecord } from '../../../protocol/schemas/stacks/deploy.ts';
 import { isStackOperation } from '../../../protocol/schemas/stacks/stack-operation.ts';
+import { PROBATION_MS } from '../../../protocol/stacks/deploy-history.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Result } from '../../foundation/lib/controllers/controller.ts';
@@ -126,7 +126,8 @@ async function rollBack(deps: StacksDeps, planner: StackPlanner, stack: string, 
 }
 
 function refusalWrites({ records }: StacksDeps, stack: string, crashedId: string, reason: Message): Write[] {
-  const [state, history] = [deployStateOf(records, stack), storedDeploysOf(records, stack)];
+  const state = deployStateOf(records, stack);
+  const history = storedDeploysOf(records, stack);
   if (state?.crashedId !== crashedId) return [];
   const { crashedId: _decided, ...rest } = state;
   const { id = '', detail = '', codedDetail } = history.find(({ operationId }) => operationId === crashedId) ?? {};

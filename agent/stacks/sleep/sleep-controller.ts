@@ -1,8 +1,8 @@
-import { countReadyReplicas } from '../../../protocol/container-status.ts';
-import { countFinished } from '../../../protocol/ended-replicas.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { writeDuration } from '../../../protocol/units.ts';
+import { countReadyReplicas } from '../../../protocol/workloads/container-status.ts';
+import { countFinished } from '../../../protocol/workloads/ended-replicas.ts';
 import { type Catalog, catalogViewOf, type Stored } from '../../foundation/catalog/catalog.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';

@@ -35,12 +35,14 @@ async function findDirectory(tree: FileTree, choices: readonly string[]): Promis
 
 /** Reads the YAML files of one directory. It parses none of them, and follows no link among them. */
 async function readTemplates(tree: FileTree, directory: string | undefined) {
-  const [texts, skipped] = [new Map<string, string>(), [] as Skipped[]];
+  const texts = new Map<string, string>();
+  const skipped = [] as Skipped[];
   const files = directory === undefined ? [] : (await tree.list(directory)).filter((file) => EXTENSION.test(file));
   if (files.length > templateLimits.perLibrary) throw tooLarge();
   let totalBytes = 0;
   for (const file of files.toSorted()) {
-    const [name, path] = [file.replace(EXTENSION, '').toLowerCase(), posix.join(directory ?? '', file)];
+    const name = file.replace(EXTENSION, '').toLowerCase();
+    const path = posix.join(directory ?? '', file);
     const entry = await tree.stat(path);
     const skip = (reason: Skipped['reason']) => skipped.push({ file: plainText(file.slice(0, 128)), reason });
     if (entry?.type !== 'file') skip('not-a-file');

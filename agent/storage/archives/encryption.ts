@@ -1,8 +1,8 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import { ByteReader } from '../../../protocol/byte-reader.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { ByteReader } from '../../../protocol/foundation/byte-reader.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 
 /*

@@ -5,7 +5,7 @@ import { newId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
 import { type SeedEntry, SeedListing, type SeedRecord } from '../../../protocol/schemas/storage/seed.ts';
-import { hashSeed, packSeed, type SeedItem, unpackSeed } from '../../../protocol/seed-archive.ts';
+import { hashSeed, packSeed, type SeedItem, unpackSeed } from '../../../protocol/storage/seed-archive.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
@@ -150,7 +150,8 @@ export class Seeds {
     const baseId = seedsOf(catalogViewOf(catalog), stack, volume)[0]?.id;
     if (baseId === id && !overwrites) return;
     const dockerName = await task.currentCopy();
-    const [base, next] = [await this.#entriesOf(stack, baseId, signal), await this.#entriesOf(stack, id, signal)];
+    const base = await this.#entriesOf(stack, baseId, signal);
+    const next = await this.#entriesOf(stack, id, signal);
     const check = async () => {
       const live = await volumeFiles.inspect(dockerName, pathsToInspect(base, next), signal);
       const merge = mergeSeed({ base, next, live }, overwrites);

@@ -1,6 +1,6 @@
 import { type Message, toDetail } from '../../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
-import { isStaleStandby } from '../../../protocol/standby-age.ts';
+import { isStaleStandby } from '../../../protocol/storage/standby-age.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { evictionRecords, memberRecords } from '../../foundation/hosts/records.ts';

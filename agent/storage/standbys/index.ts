@@ -51,7 +51,8 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
     // With automatic failover, the standby's host records it if a host without an agent goes on serving.
     const lostMs = set.isAutomatic && stateOf(set.hostId) === 'down' ? witness?.lostMs(set.hostId) : 0;
     const isStale = (standby: Standby) => context.isStale(set, standby, lostMs);
-    const [isHostAlive, hasMajority] = [view.host(set.hostId)?.status === 'alive', view.conditions().majority];
+    const isHostAlive = view.host(set.hostId)?.status === 'alive';
+    const hasMajority = view.conditions().majority;
     const status = statusOf(records, set, name, { stateOf, ageMsOf, isStale, isHostAlive, hasMajority });
     if (set.isAutomatic || !leases.isUnconfirmed(set)) return status;
     return { ...status, ...toDetail(msg('standbys.unconfirmed', { volume: keyOf(set), host }), 1_024) };
@@ -59,7 +60,8 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
   /** One volume stands for each set. */
   const problemsOf = (set: StandbySet): Finding[] => {
     const status = describe(set, set.names[0]);
-    const [message, isCurrent] = [optionalMessage(status), status.state === 'current'];
+    const message = optionalMessage(status);
+    const isCurrent = status.state === 'current';
     if (message === undefined) return [];
     const standbyHost = view.hosts().find(({ name }) => name === status.hostName);
     const { hostId, isPlanned } = causeAmong(view, [set.hostId, standbyHost?.hostId]);

@@ -120,7 +120,8 @@ export class Leases {
     const { calls, view, clock } = this.#context;
     const claims = sets.flatMap(({ sources }) => sources.map(({ stack, volume, id }) => ({ stack, volume, id })));
     const leasesOf = (set: StandbySet) => set.sources.map((copy) => this.#leaseOf(copy));
-    const [alive, { majority }] = [view.aliveIds(), view.conditions()];
+    const alive = view.aliveIds();
+    const { majority } = view.conditions();
     const promotersOf = (set: StandbySet) =>
       this.#standbyHostsOf(set).every((hostId) => view.isMember(hostId)) ? this.#standbyHostsOf(set) : [];
     const isSafeFromVotes = (set: StandbySet) => !set.isAutomatic || set.sources.every((c) => this.#isValid(c));

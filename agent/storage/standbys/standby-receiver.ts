@@ -1,6 +1,5 @@
 import Type from 'typebox';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
-import { imagesOf } from '../../../protocol/extra-containers.ts';
 import { type HostId, type OperationId, ulid } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
@@ -8,6 +7,7 @@ import { Bytes, HostIdSchema, Name, VolumeName } from '../../../protocol/schemas
 import { codedDetail } from '../../../protocol/schemas/foundation/message.ts';
 import { CopyId } from '../../../protocol/schemas/storage/old-copy.ts';
 import type { CopyFacts, StandbyCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { imagesOf } from '../../../protocol/workloads/extra-containers.ts';
 import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import type { NewEvent } from '../../foundation/events/event-recorder.ts';
@@ -276,7 +276,8 @@ export class StandbyReceiver {
   async #commit(request: Commit, from: HostId): Promise<Type.Static<typeof Committed>> {
     const { records, hostOf, clock, stateOf, stopped, hostId } = this.#context;
     const holder = request.worker ?? hostId;
-    const [nowMs, monotonicMs] = [clock.nowMs(), clock.monotonicMs()];
+    const nowMs = clock.nowMs();
+    const monotonicMs = clock.monotonicMs();
     const { pausedMs, isFenced } = request;
     const received = [];
     for (const { name, sourceId } of request.volumes) {

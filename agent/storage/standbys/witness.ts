@@ -4,7 +4,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { HostIdSchema, Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
 import { CopyId } from '../../../protocol/schemas/storage/old-copy.ts';
-import { isStaleStandby } from '../../../protocol/standby-age.ts';
+import { isStaleStandby } from '../../../protocol/storage/standby-age.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { subnetRecords } from '../../foundation/hosts/records.ts';
 import { defineCall } from '../../foundation/mesh/define-call.ts';

@@ -262,7 +262,8 @@ export class CopyReconciler {
     const isNews = histories !== '' && histories !== this.#measuredFor.get(copy.id);
     if (isHistory && !isNews) return;
     if (isHistory && (await this.#hasWriter(copy, signal))) return POLL;
-    const [startMs, dueMs = 0] = [clock.monotonicMs(), this.#dueMs.get(copy.id)];
+    const startMs = clock.monotonicMs();
+    const dueMs = this.#dueMs.get(copy.id) ?? 0;
     if (startMs < dueMs && !isNews) return { requeueAfterMs: dueMs - startMs };
     this.#dueMs.set(copy.id, startMs + CHECK_MS);
     const isMissing = !(await this.#copies.exists(copy, signal));

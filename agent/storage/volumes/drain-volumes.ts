@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { isPrimary } from '../../../protocol/held-roles.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { isMoveOperation, type MoveOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { isPrimary } from '../../../protocol/workloads/held-roles.ts';
 import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { hostIntentRecords } from '../../foundation/hosts/records.ts';

@@ -79,7 +79,8 @@ export class MoveSource {
     const { operation: move, signal, report, host } = task;
     const ended = new AbortController();
     const transfers: Transfer[] = [];
-    let [bytes, totalBytes] = [0, 0];
+    let bytes = 0;
+    let totalBytes = 0;
     for (const volume of move.input.volumes) {
       const source = await this.#retrying(task, () => host.localCopies.current(move.stack, volume, signal));
       const { sizeBytes } = await this.#retrying(task, () => host.volumeFiles.measure(source.dockerName, signal));
@@ -90,7 +91,8 @@ export class MoveSource {
     }
     const liveStartMs = clock.monotonicMs();
     for (let passes = 0; passes < LIVE_PASSES_MAX; passes++) {
-      const [startMs, before] = [clock.monotonicMs(), bytes];
+      const startMs = clock.monotonicMs();
+      const before = bytes;
       report({ status: msg('volumes.status-copying'), bytes, totalBytes: Math.max(bytes, totalBytes) });
       await this.#pass(task, transfers, false, signal, (sent) => {
         bytes = before + sent;

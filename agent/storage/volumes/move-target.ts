@@ -1,11 +1,11 @@
 import Type from 'typebox';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
-import { imagesOf } from '../../../protocol/extra-containers.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Bytes, OperationIdSchema, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
 import { CopyId } from '../../../protocol/schemas/storage/old-copy.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { imagesOf } from '../../../protocol/workloads/extra-containers.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import { isLost } from '../../foundation/docker/engine.ts';
 import type { VolumesContext } from './context.ts';

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
-import { allowsDestination } from '../../../protocol/egress.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { allowsDestination } from '../../../protocol/foundation/egress.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { NfsShare } from '../../../protocol/schemas/storage/volume.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
@@ -45,7 +45,9 @@ async function pinnedShares(
   share: NfsShare,
 ): Promise<readonly [NfsShare, ...NfsShare[]]> {
   const team = ownerOf(records, 'stack', stack);
-  const [host, port, allowList] = [share.server, portOf(share), allowListOf(records, 'team', team)];
+  const host = share.server;
+  const port = portOf(share);
+  const allowList = allowListOf(records, 'team', team);
   const isFixed = isIP(host) !== 0 || host === 'localhost';
   if (team === undefined || (isFixed && allowsDestination(allowList, host, port))) return [share];
   const addresses = await prober.resolve({ host, port, allowList }).catch((cause: unknown) => {

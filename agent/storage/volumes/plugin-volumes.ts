@@ -51,7 +51,8 @@ export class PluginVolumes {
     // Each side of a partition may have reached the limit.
     const drivers = allowedPlugins(this.#context.records).slice(0, limits.volumePlugins);
     return drivers.flatMap((driver) => {
-      const [state, disconnected = []] = [this.#states.get(driver), this.#disconnected.get(driver)];
+      const state = this.#states.get(driver);
+      const disconnected = this.#disconnected.get(driver) ?? [];
       return state === undefined ? [] : { driver, state, ...(disconnected.length > 0 && { disconnected }) };
     });
   }

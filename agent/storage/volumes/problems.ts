@@ -9,7 +9,8 @@ import { copyRecords } from './records.ts';
 /** Finds the volumes whose data is missing or cannot be reached. */
 export function* findVolumeProblems({ view }: CheckedState, volumes: readonly Volume[]): Generator<Finding> {
   for (const volume of volumes) {
-    const [{ stack, name, status, hostId, users }, message] = [volume, optionalMessage(volume)];
+    const { stack, name, status, hostId, users } = volume;
+    const message = optionalMessage(volume);
     if (message === undefined) continue;
     const cause = status === 'missing' ? {} : causeAmong(view, [hostId]);
     yield {

@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { extraNameIn } from '../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { extraNameIn } from '../../../protocol/workloads/extra-containers.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { type ContainerIdentity, runsOnce } from '../../workloads/runtime/core/container.ts';
 import { labelKeys } from '../../workloads/runtime/labels.ts';

@@ -4,7 +4,7 @@ import { unpackTar } from '../../../protocol/archives/unpack-tar.ts';
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import type { SeedEntry } from '../../../protocol/schemas/storage/seed.ts';
-import { hashSeed, itemsOfTexts, unpackSeed } from '../../../protocol/seed-archive.ts';
+import { hashSeed, itemsOfTexts, unpackSeed } from '../../../protocol/storage/seed-archive.ts';
 import type { FakeEngine } from '../../foundation/docker/engine-fake.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { pause } from '../../foundation/lib/pause.ts';

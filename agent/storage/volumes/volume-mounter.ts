@@ -1,9 +1,9 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { extraNameIn } from '../../../protocol/extra-containers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
-import { isRemote } from '../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../protocol/storage/volume-mounts.ts';
+import { extraNameIn } from '../../../protocol/workloads/extra-containers.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import type { CreateContainer } from '../../foundation/docker/engine.ts';
 import { outsidePauseOf } from '../../foundation/hosts/core/outside-pause.ts';

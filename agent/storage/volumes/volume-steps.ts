@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { endedOf } from '../../../protocol/ended-replicas.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
-import { isAsleep } from '../../../protocol/sleep.ts';
+import { isAsleep } from '../../../protocol/stacks/sleep.ts';
+import { endedOf } from '../../../protocol/workloads/ended-replicas.ts';
 import { isSettled } from '../../foundation/hosts/core/placed-container.ts';
 import type { Op } from '../../foundation/operations/op.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';

@@ -86,7 +86,8 @@ export class VolumeTasks {
     this.#serve(task, async (operation, taskSignal, report) => {
       const session = this.#sessions.get(operation.id);
       if (session === undefined) return this.#failInterrupted(operation);
-      const [host, { signal }] = [this.#hostOf(operation.hostId), session.abort];
+      const host = this.#hostOf(operation.hostId);
+      const { signal } = session.abort;
       await this.#run(session, taskSignal, async () => {
         if (!session.isClaimed) await this.#claim(session, host);
         await handle(createTaskContext(this.#context, { operation, host, signal, report }));
@@ -126,7 +127,8 @@ export class VolumeTasks {
     stopped.throwIfAborted();
     const known = this.#sessions.get(operation.id);
     if (known !== undefined) return this.#run(known, signal, async () => {});
-    const [abort, resources] = [new AbortController(), new DisposableStack()];
+    const abort = new AbortController();
+    const resources = new DisposableStack();
     const session: Session = { operation, abort, resources, work: Promise.resolve(), isClaimed: false };
     this.#sessions.set(operation.id, session);
     this.#controller.wake(operation.id);

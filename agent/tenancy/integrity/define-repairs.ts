@@ -1,5 +1,5 @@
-import { imagesOf } from '../../../protocol/extra-containers.ts';
-import { parseResolvedImage } from '../../../protocol/image-reference.ts';
+import { parseResolvedImage } from '../../../protocol/images/image-reference.ts';
+import { imagesOf } from '../../../protocol/workloads/extra-containers.ts';
 import { keyBeforeDeletion } from '../../foundation/catalog/core/deleted-records.ts';
 import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';

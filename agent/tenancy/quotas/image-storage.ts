@@ -1,4 +1,4 @@
-import { namespaceOf } from '../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../protocol/images/image-reference.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { countedBlobs } from '../../images/registry/core/quotas.ts';

@@ -79,7 +79,8 @@ function createApi(
   return {
     teams: () => view.list(teamRecords.prefix()).map(({ value }) => value.name),
     async statusOf(teams) {
-      const [stacks, namespaces] = [namesByTeam(view, 'stack'), namesByTeam(view, 'namespace')];
+      const stacks = namesByTeam(view, 'stack');
+      const namespaces = namesByTeam(view, 'namespace');
       const statuses = [];
       for (const team of teams) {
         const imageBytes = await imageStorage(namespaces.get(team) ?? []);

@@ -76,7 +76,8 @@ export class UsageRecorder {
 
   async #write(): Promise<Result> {
     const { clock, catalog, steward, log } = this.#deps;
-    const [nowMs, monotonicMs] = [clock.nowMs(), clock.monotonicMs()];
+    const nowMs = clock.nowMs();
+    const monotonicMs = clock.monotonicMs();
     this.#writtenAtMs ??= monotonicMs;
     const elapsedMs = monotonicMs - this.#writtenAtMs;
     const requeueAfterMs = (this.#hasChanged ? WRITE_AFTER_CHANGE_MS : WRITE_MS) - elapsedMs;
@@ -101,8 +102,10 @@ export class UsageRecorder {
 
   #updateSpans(hostId: HostId): void {
     const { catalog, view, clock } = this.#deps;
-    const [host, nowMs] = [view.host(hostId), clock.nowMs()];
-    const [before, spans] = [this.#spans.get(hostId), new Map<string, Span>()];
+    const host = view.host(hostId);
+    const nowMs = clock.nowMs();
+    const before = this.#spans.get(hostId);
+    const spans = new Map<string, Span>();
     for (const [key, span] of before ?? [])
       if (span.toMs >= nowMs - BACKFILL_MS) spans.set(key, { ...span, toMs: Math.min(span.toMs, nowMs) });
     const record = host && !isDown(host.status) ? host.record : undefined;

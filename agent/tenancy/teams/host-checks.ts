@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { isInCluster } from '../../../protocol/foundation/private-cluster.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { isInCluster } from '../../../protocol/private-cluster.ts';
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';

@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { AcquirableKind } from '../../../protocol/team-values.ts';
+import type { AcquirableKind } from '../../../protocol/tenancy/team-values.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import type { CommandContext } from '../../foundation/catalog/api.ts';
 import type { CommandRunner } from '../../foundation/catalog/command-runner.ts';

@@ -67,7 +67,8 @@ export class AcmeOrders {
   }
 
   async reconcile(name: string, signal: AbortSignal): Promise<Result> {
-    const [inventory, nowMs] = [this.#deps.inventory(), this.#deps.clock.monotonicMs()];
+    const inventory = this.#deps.inventory();
+    const nowMs = this.#deps.clock.monotonicMs();
     const { acme } = inventory;
     const order = orderOf(inventory, name);
     const nextMs = order === undefined ? 0 : Date.parse(order.nextAttemptAt);
@@ -85,7 +86,8 @@ export class AcmeOrders {
     const isRepaired = hasDnsZones && !isFailureCached && this.#isRepaired(name, target, nowMs);
     if (challenges.length === 0) return { requeueAfterMs: DNS_POLL_MS };
     if (isOrderDue(inventory, name, steadyNowMs)) {
-      const [wait, settingsAt] = [this.#waits.get(name), settingsAtOf(inventory, acme)];
+      const wait = this.#waits.get(name);
+      const settingsAt = settingsAtOf(inventory, acme);
       const untilMs = wait?.settingsAt === settingsAt ? wait.untilMs : nowMs + PROPAGATION_MS;
       this.#waits.set(name, { settingsAt, untilMs });
       if (nowMs < untilMs) return { requeueAfterMs: untilMs - nowMs };

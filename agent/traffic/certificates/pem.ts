@@ -44,7 +44,8 @@ export function parseCertificate(upload: CertificateUpload, nowMs: number): Keye
   if (names.length > certificateLimits.names) {
     throw invalid('/certPem', msg('certificates.too-many-names', { max: certificateLimits.names }));
   }
-  const [notBefore, notAfter] = [leaf.validFromDate.toISOString(), leaf.validToDate.toISOString()];
+  const notBefore = leaf.validFromDate.toISOString();
+  const notAfter = leaf.validToDate.toISOString();
   if (isExpired({ notAfter }, nowMs)) throw invalid('/certPem', msg('certificates.expired', { notAfter }));
   if (Date.parse(notBefore) > nowMs + CLOCK_SKEW_MS) {
     throw invalid('/certPem', msg('certificates.not-yet-valid', { notBefore }));

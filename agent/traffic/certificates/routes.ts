@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { NAME_PATTERN } from '../../../protocol/foundation/names.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { NAME_PATTERN } from '../../../protocol/names.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import {
   Certificate,

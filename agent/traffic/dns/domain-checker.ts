@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { isUnderLocalhost } from '../../../protocol/localhost.ts';
+import { isUnderLocalhost } from '../../../protocol/foundation/localhost.ts';
 import { fromDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
 import { DOMAIN_DETAIL_LENGTH, type DomainCheck } from '../../../protocol/schemas/traffic/domain-check.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';

@@ -113,7 +113,8 @@ export function createZoneReader({
     },
     failures: () =>
       readDnsZones(catalog).flatMap((record): DnsFailure[] => {
-        const [zone, hostIds] = [record.name, record.chosenNameServers.map(({ hostId }) => hostId)];
+        const zone = record.name;
+        const hostIds = record.chosenNameServers.map(({ hostId }) => hostId);
         const ofHosts = nameServerProblems(record, hosts()).find(isFailure);
         const ofRecords = lastCheckOf(catalog, record)?.problems.find(isFailure);
         return [

@@ -1,6 +1,6 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../protocol/route-syntax.ts';
 import { ingress } from '../../../protocol/schemas/traffic/ingress.ts';
+import { formatRoute } from '../../../protocol/traffic/route-syntax.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { appResource } from '../../foundation/catalog/core/permission.ts';

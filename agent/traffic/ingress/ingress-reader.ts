@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { copyDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
-import { ruleNamesOf } from '../../../protocol/route-policies.ts';
 import type { Route, RouteOptions, RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
+import { ruleNamesOf } from '../../../protocol/traffic/route-policies.ts';
 import type { CommandTable, GuardContext } from '../../foundation/catalog/core/command.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { accept } from '../../foundation/catalog/core/verdict.ts';
@@ -112,11 +112,13 @@ export function createIngressReader({
       const { appUid: _, ...fields } = record;
       const conflict = conflicts.get(record.id);
       const isServed = conflict === undefined || conflict.field === 'default';
-      const [appKey, { role }] = [network.apps().get(appKeyOf(record)), record];
+      const appKey = network.apps().get(appKeyOf(record));
+      const { role } = record;
       const endpoints = routedEndpoints(record, inRole(appKey, role)?.endpoints ?? [], locality?.());
       const isRoleGone = role && !pending.includes(record) && followsUndeclaredRole(record);
       const warnings = bypasses.filter(({ routeIds }) => routeIds.includes(record.id)).slice(0, WARNINGS_MAX);
-      const [problem, endpointWarning] = [findings.problemOf(record), findings.skippedEndpointOf(record)];
+      const problem = findings.problemOf(record);
+      const endpointWarning = findings.skippedEndpointOf(record);
       const inherited = inheritedBy(catalog, record);
       const effective = withInherited(record, inherited);
       const urls = isServed ? urlsOf(effective, settings, hosts, hasTrustedCertificate) : [];

@@ -1,4 +1,4 @@
-import { formatRoute } from '../../../protocol/route-syntax.ts';
+import { formatRoute } from '../../../protocol/traffic/route-syntax.ts';
 import type { MetricDefinition, MetricSample } from '../../foundation/lib/module.ts';
 import { LATENCY_BUCKETS_MS, type ProxyStats } from './core/proxy-state.ts';
 import type { RouteTable } from './core/route-table.ts';

@@ -1,8 +1,8 @@
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
-import { usesTcpPort } from '../../../protocol/route-ports.ts';
-import { formatRoute } from '../../../protocol/route-syntax.ts';
 import type { Route } from '../../../protocol/schemas/traffic/route.ts';
 import type { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
+import { usesTcpPort } from '../../../protocol/traffic/route-ports.ts';
+import { formatRoute } from '../../../protocol/traffic/route-syntax.ts';
 import { describeListening } from '../../workloads/runtime/core/describe-listening.ts';
 import type { HostCalls } from '../../workloads/runtime/host-calls.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
-import { consoleUrlOf } from '../../../protocol/public-origin.ts';
+import { consoleUrlOf } from '../../../protocol/traffic/public-origin.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';

@@ -105,10 +105,14 @@ export class ProxyHealth {
     const { table, network, clock } = this.#deps;
     const nowMs = clock.monotonicMs();
     const byId = ({ routes }: ProxyStats) => new Map(routes.map((counters) => [counters.id, counters]));
-    const [earlier, current, known] = [byId(before), byId(stats), this.#tracked];
+    const earlier = byId(before);
+    const current = byId(stats);
+    const known = this.#tracked;
     this.#tracked = new Map();
     for (const route of table().served) {
-      const [then, now, old] = [earlier.get(route.id), current.get(route.id), known.get(route.id)];
+      const then = earlier.get(route.id);
+      const now = current.get(route.id);
+      const old = known.get(route.id);
       if (old === undefined && countFailed(now) <= countFailed(then)) continue;
       const versions = new Set(
         network

@@ -1,8 +1,8 @@
-import { isStillResponding } from '../../../protocol/container-status.ts';
-import { isCrashLooping } from '../../../protocol/crash-loop.ts';
 import type { AppHealth } from '../../../protocol/schemas/foundation/health.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import { isStillResponding } from '../../../protocol/workloads/container-status.ts';
+import { isCrashLooping } from '../../../protocol/workloads/crash-loop.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';

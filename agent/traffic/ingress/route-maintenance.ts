@@ -1,5 +1,5 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../protocol/route-syntax.ts';
+import { formatRoute } from '../../../protocol/traffic/route-syntax.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';

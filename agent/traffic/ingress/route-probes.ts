@@ -65,7 +65,8 @@ export function createRouteProbes(deps: RouteProbesDeps): () => Promise<NetworkC
     const { hostId } = calls;
     // Whether a router forwards these ports is its owner's choice.
     if (view.isBehindNat(hostId)) return [];
-    const [host, address = ''] = [view.nameOf(hostId), addressOf(hostId)];
+    const host = view.nameOf(hostId);
+    const address = addressOf(hostId) ?? '';
     const check = (ok: boolean, message: Message) => checkOf('route', host, ok, message);
     const warning = (message: Message) => ({ ...check(true, message), isWarning: true });
     const forwarded = await forwardedPorts();

@@ -1,8 +1,8 @@
 import { createHmac } from 'node:crypto';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { isDnsName } from '../../../protocol/route-syntax.ts';
 import type { RouteRecord, RouteSignInRequest } from '../../../protocol/schemas/traffic/route.ts';
+import { isDnsName } from '../../../protocol/traffic/route-syntax.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';

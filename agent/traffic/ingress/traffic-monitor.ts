@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../protocol/route-syntax.ts';
+import { formatRoute } from '../../../protocol/traffic/route-syntax.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Controller, Controllers } from '../../foundation/lib/controllers/controller.ts';

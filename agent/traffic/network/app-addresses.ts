@@ -101,7 +101,8 @@ export class AppAddresses {
   ): AppAddressRecord | undefined {
     const { catalog, events, clock } = this.#deps;
     const { stack, name: app, uid: appUid } = record;
-    const [appKey, owner] = [`${stack}/${app}`, { appUid, ...(role && { role }) }];
+    const appKey = `${stack}/${app}`;
+    const owner = { appUid, ...(role && { role }) };
     const winner = this.winnerFor(record, role);
     if (winner !== undefined && ownerOf(winner) === ownerOf(owner)) return undefined;
     const range = rangeOf(catalog);

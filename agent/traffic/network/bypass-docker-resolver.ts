@@ -1,4 +1,4 @@
-import { gatewayOf } from '../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../protocol/foundation/ipv4.ts';
 import { teamRecords } from '../../foundation/access/records.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import { contains } from '../../../protocol/foundation/ipv4.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { contains } from '../../../protocol/ipv4.ts';
 import type { DatabaseLinkRecord } from '../../../protocol/schemas/data/database-link.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import { allowListRecords, ownerRecords, teamRecords } from '../../foundation/access/records.ts';
@@ -253,7 +253,8 @@ export class DesiredApps {
   }
 
   #compute(key: string): void {
-    const [isCurrent, stale] = [this.#current.has(key), this.#staleHosts.get(key) ?? new Set<HostId>()];
+    const isCurrent = this.#current.has(key);
+    const stale = this.#staleHosts.get(key) ?? new Set<HostId>();
     if (this.hosts.size === 0 || (isCurrent && !this.#staleHosts.has(key))) return;
     const [stack = '', name = ''] = key.split('/');
     const catalog = catalogViewOf(this.#deps.catalog);
@@ -264,7 +265,8 @@ export class DesiredApps {
     if (!isCurrent) for (const { hostId } of before.containers) stale.add(hostId);
     const found = before.containers.filter(({ hostId }) => !stale.has(hostId));
     for (const hostId of stale) {
-      const [allocation, listed] = [this.hosts.get(hostId)?.allocation, this.#listedOn(hostId, stack, name)];
+      const allocation = this.hosts.get(hostId)?.allocation;
+      const listed = this.#listedOn(hostId, stack, name);
       if (listed === undefined ? allocation === undefined : listed.length === 0) this.#appsByHost.delete(hostId, key);
       if (allocation === undefined) continue;
       const context = { isLocal: hostId === this.#deps.hostId, appUid: app?.uid, sibling: found[0], linkNetworks };

@@ -1,9 +1,9 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { extraName, PAUSE } from '../../../protocol/extra-containers.ts';
+import { gatewayOf } from '../../../protocol/foundation/ipv4.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
-import { gatewayOf } from '../../../protocol/ipv4.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { DEFAULT_NETWORK, type Macvlan } from '../../../protocol/schemas/traffic/network.ts';
+import { extraName, PAUSE } from '../../../protocol/workloads/extra-containers.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';

@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { contains, gatewayOf, numberToAddress } from '../../../protocol/foundation/ipv4.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
-import { contains, gatewayOf, numberToAddress } from '../../../protocol/ipv4.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';

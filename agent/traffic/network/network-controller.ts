@@ -1,6 +1,6 @@
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { gatewayOf } from '../../../protocol/foundation/ipv4.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { gatewayOf } from '../../../protocol/ipv4.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { SubnetRecord } from '../../../protocol/schemas/traffic/network.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
@@ -271,7 +271,8 @@ export class NetworkController implements NetworkHandle {
     const settings = (isCurrent && this.#settings) || this.#computeSettings(self, status);
     this.#settings = settings;
     const changes = desired.takeChanges();
-    const [keys, gateway] = [changes.map(([key]) => key), gatewayOf(settings.subnet)];
+    const keys = changes.map(([key]) => key);
+    const gateway = gatewayOf(settings.subnet);
     const serving = this.#lacksEndpoints ? [] : this.#extensions;
     const [kernel, ...extensions] = await Promise.allSettled([
       reading.then(() => this.#send(settings, changes, status, signal)),
@@ -366,7 +367,8 @@ export class NetworkController implements NetworkHandle {
   }
 
   #containerSettings(): Pick<HostSettings, 'dnsClients' | 'dnsTeams'> {
-    const [catalog, dnsClients] = [catalogViewOf(this.#deps.catalog), this.#deps.dnsClients()];
+    const catalog = catalogViewOf(this.#deps.catalog);
+    const dnsClients = this.#deps.dnsClients();
     if (teamCountOf(catalog) < 2) return { dnsClients };
     const teams = this.#deps.attachedLocally().flatMap(({ address, stack }) => {
       const team = ownerOf(catalog, 'stack', stack);

@@ -82,7 +82,8 @@ export class NetworkDiagnostics {
     const workers = new Set(view.hostIds().flatMap((id) => (view.isWorker(id) ? view.nameOf(id) : [])));
     // Each pair is listed once. This host's own paths have been probed.
     for (const id of state.nat?.hostIds ?? []) {
-      const [host, self] = [view.nameOf(id), view.nameOf(hostId)];
+      const host = view.nameOf(id);
+      const self = view.nameOf(hostId);
       const paths = view.pathsOf(id).filter(({ hostName }) => hostName > host && hostName !== self);
       // Workers that share no network have no tunnel, which looks like a relayed path.
       const used = paths.filter(

@@ -96,7 +96,8 @@ export class NetworkHosts {
   #hostOf(allocation: SubnetRecord): NetworkHost {
     const { view, isTunnelDown } = this.#deps;
     const { hostId } = allocation;
-    const [record, isSilent] = [view.host(hostId)?.record, this.#isSilent(hostId)];
+    const record = view.host(hostId)?.record;
+    const isSilent = this.#isSilent(hostId);
     // A returning host is alive before its new record arrives. The old one lists containers and roles that may have ended.
     const isOutdated = isSilent || isDown(view.effectiveStatusOf(hostId).hostStatus);
     // A host that has not reported since this agent started keeps its traffic for as long as it responds.

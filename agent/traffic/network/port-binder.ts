@@ -1,7 +1,7 @@
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
-import { extraName, extrasOf, PAUSE } from '../../../protocol/extra-containers.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { extraName, extrasOf, PAUSE } from '../../../protocol/workloads/extra-containers.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Controller, Controllers } from '../../foundation/lib/controllers/controller.ts';

@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { gatewayOf } from '../../../protocol/foundation/ipv4.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { gatewayOf } from '../../../protocol/ipv4.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { DEFAULT_NETWORK_RANGE, type SubnetRecord } from '../../../protocol/schemas/traffic/network.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';

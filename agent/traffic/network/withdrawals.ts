@@ -1,6 +1,6 @@
 import Type from 'typebox';
+import { contains } from '../../../protocol/foundation/ipv4.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { contains } from '../../../protocol/ipv4.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { ContainerIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { Ipv4 } from '../../../protocol/schemas/traffic/network.ts';

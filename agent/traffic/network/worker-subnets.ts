@@ -51,7 +51,8 @@ export class WorkerSubnets {
   async ensure(tunnel: TunnelSettings): Promise<SubnetRecord> {
     const { hostId, calls, view, subnets } = this.#deps;
     if (!view.isWorker(hostId)) return subnets.ensure(hostId, tunnel);
-    const [own, uplink] = [subnets.heldBy(hostId), view.stewardOf(subnetRecords.key(hostId))];
+    const own = subnets.heldBy(hostId);
+    const uplink = view.stewardOf(subnetRecords.key(hostId));
     if (own === undefined) {
       if (uplink !== undefined) await calls.call(uplink, subnetCall, tunnel);
       throw new ShoalError('not-ready', msg('network.no-subnet-yet'));

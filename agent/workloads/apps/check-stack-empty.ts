@@ -13,7 +13,8 @@ type Deps = WithExtensions & { readonly records: CatalogView };
 export function checkStackEmpty({ records, extensions }: Deps, stack: string): void {
   const apps = records.list(appRecords.prefix(stack)).map(({ value }) => value.name);
   if (apps.length > 0) {
-    const [items, count] = [apps.slice(0, LISTED_MAX), apps.length - LISTED_MAX];
+    const items = apps.slice(0, LISTED_MAX);
+    const count = apps.length - LISTED_MAX;
     const named = count > 0 ? msg('apps.and-more', { items, count }) : items;
     throw new ShoalError('conflict', msg('apps.stack-not-empty', { stack, apps: named }));
   }

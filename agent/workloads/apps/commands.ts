@@ -1,9 +1,9 @@
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { isAppOperation, Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { App, AppChange, ScaleRequest } from '../../../protocol/schemas/workloads/app.ts';
+import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { type CommandEvent, defineCommand } from '../../foundation/catalog/core/command.ts';
 import { appResource, meshResource, type Resource } from '../../foundation/catalog/core/permission.ts';
 import type { Accepted } from '../../foundation/catalog/core/verdict.ts';

@@ -1,11 +1,11 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
-import { isJob } from '../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../protocol/schemas/workloads/app.ts';
 import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../../protocol/schemas/workloads/plan.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
+import { isJob } from '../../../protocol/workloads/run-state.ts';
 import { overlay } from '../../foundation/catalog/core/overlay.ts';
 import type { Accepted, CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { isGone, isSettled, type PlacedContainer } from '../../foundation/hosts/core/placed-container.ts';

@@ -1,14 +1,14 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { extraNameIn } from '../../../protocol/extra-containers.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { isStackOperation } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { StoredFile } from '../../../protocol/schemas/workloads/file.ts';
-import { sha256Of } from '../../../protocol/seed-archive.ts';
+import { sha256Of } from '../../../protocol/storage/seed-archive.ts';
 import { formatBytes } from '../../../protocol/units.ts';
+import { extraNameIn } from '../../../protocol/workloads/extra-containers.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';

@@ -1,11 +1,11 @@
-import { staleReason } from '../../../protocol/container-status.ts';
-import { isCrashLooping } from '../../../protocol/crash-loop.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/message.ts';
-import { phaseOf } from '../../../protocol/rollout-phase.ts';
-import { isJob } from '../../../protocol/run-state.ts';
 import { isSequential, type OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { App, AppItem } from '../../../protocol/schemas/workloads/app.ts';
+import { staleReason } from '../../../protocol/workloads/container-status.ts';
+import { isCrashLooping } from '../../../protocol/workloads/crash-loop.ts';
+import { phaseOf } from '../../../protocol/workloads/rollout-phase.ts';
+import { isJob } from '../../../protocol/workloads/run-state.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { eventRecords } from '../../foundation/events/records.ts';
@@ -138,7 +138,8 @@ function* findOthers(
   containers: readonly PlacedContainer[],
   state: CheckedState,
 ): Generator<AppFinding> {
-  const [app, { view, nowMs }] = [`${stack}/${name}`, state];
+  const app = `${stack}/${name}`;
+  const { view, nowMs } = state;
   for (const { rollout, operationId } of deployments) {
     if (rollout === undefined || !['paused', 'holding'].includes(phaseOf(rollout))) continue;
     const { paused } = rollout;

@@ -1,5 +1,4 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
-import { isActive } from '../../../protocol/run-state.ts';
 import { AdoptionRecord, RestoreRecord } from '../../../protocol/schemas/data/backups/mesh-restore.ts';
 import { Quota } from '../../../protocol/schemas/tenancy/quota.ts';
 import { App } from '../../../protocol/schemas/workloads/app.ts';
@@ -9,6 +8,7 @@ import { StuckRecord } from '../../../protocol/schemas/workloads/move.ts';
 import { Run } from '../../../protocol/schemas/workloads/run.ts';
 import { StackRecord, stackDefaults } from '../../../protocol/schemas/workloads/stack.ts';
 import { Version } from '../../../protocol/schemas/workloads/version.ts';
+import { isActive } from '../../../protocol/workloads/run-state.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 

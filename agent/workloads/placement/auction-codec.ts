@@ -3,7 +3,6 @@ import { shoal } from '../../../protocol/generated/wire.js';
 import type { ReservationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { parseMessage } from '../../../protocol/messages/message.ts';
-import { priorities } from '../../../protocol/priority.ts';
 import {
   AppName,
   Bytes,
@@ -18,6 +17,7 @@ import {
 import { PublishedPort } from '../../../protocol/schemas/foundation/host.ts';
 import { Refusal } from '../../../protocol/schemas/foundation/operation.ts';
 import { Affinity, PortSpec, ResolvedSpec, Spread, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { priorities } from '../../../protocol/workloads/priority.ts';
 import { type BodyCodec, parse, parseJson, required, sameShape } from '../../foundation/mesh/codec/body.ts';
 import { bytes, shape } from '../../foundation/mesh/codec/shape.ts';
 import type { Ask, Award, Bid, Claim, Offer as OfferOf } from './core/types.ts';

@@ -1,12 +1,12 @@
+import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import { type ContainerId, type HostId, newId, type OperationId, type ReservationId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
-import type { Rank } from '../../../protocol/priority.ts';
 import type { Cluster } from '../../../protocol/schemas/foundation/cluster.ts';
 import type { Host } from '../../../protocol/schemas/foundation/host.ts';
 import type { Refusal } from '../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
+import type { Rank } from '../../../protocol/workloads/priority.ts';
 import { hostItem } from '../../foundation/hosts/host-item.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
@@ -188,7 +188,8 @@ export class Auctioneer {
     const hostNames = new Map(this.#deps.view.hosts().map(({ hostId, name }) => [hostId, name]));
     const outcomes = request.hosts.map(async (hostId, index) => {
       const one = { ...request, hosts: [hostId], replicas: request.replicas.slice(index, index + 1) };
-      const [{ app, deployment, version }, name = hostId] = [request, hostNames.get(hostId)];
+      const { app, deployment, version } = request;
+      const name = hostNames.get(hostId) ?? hostId;
       const held = this.#deps.volumePlacement?.().whyHeldBack(app, deployment.cluster, version, name);
       if (held !== undefined) return refused(one, refusal({ id: hostId, name }, 'volume', held));
       return limiter.run(() => this.#runOrPreempt(one, requirement, bidders, signal));

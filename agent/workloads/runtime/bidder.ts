@@ -1,9 +1,9 @@
+import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/foundation/private-cluster.ts';
 import type { ContainerId, ReservationId } from '../../../protocol/ids.ts';
-import { DEFAULT_RESERVATION_BYTES } from '../../../protocol/memory.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
-import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
-import { replicaReservationOf } from '../../../protocol/replica-resources.ts';
 import type { Capacity, UnmanagedContainer } from '../../../protocol/schemas/foundation/host.ts';
+import { DEFAULT_RESERVATION_BYTES } from '../../../protocol/workloads/memory.ts';
+import { replicaReservationOf } from '../../../protocol/workloads/replica-resources.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Context } from '../../foundation/lib/core/context.ts';
 import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';

@@ -1,6 +1,6 @@
-import { extraName, extrasOf, MAIN, PAUSE } from '../../../protocol/extra-containers.ts';
 import type { ContainerId, MeshId } from '../../../protocol/ids.ts';
 import type { UnmanagedContainer } from '../../../protocol/schemas/foundation/host.ts';
+import { extraName, extrasOf, MAIN, PAUSE } from '../../../protocol/workloads/extra-containers.ts';
 import type { EngineContainer } from '../../foundation/docker/engine.ts';
 import { type PortKey, portKey } from '../placement/core/ports.ts';
 import type { ContainerAddresses, ContainerIdentity } from './core/container.ts';

@@ -3,11 +3,16 @@
  * their extra containers, jobs, release commands, and those that import or replay data. `container-creation.test.ts` keeps it so.
  */
 import { ShoalError } from '../../../protocol/errors.ts';
-import { GPU_VARIABLE, hasGpuVariable, privilegeOfBind, withoutTrailingSlash } from '../../../protocol/host-grants.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { ProgramSettings } from '../../../protocol/schemas/fleet/adoption.ts';
 import type { Confinement } from '../../../protocol/schemas/workloads/confinement.ts';
 import type { ResolvedSpec } from '../../../protocol/schemas/workloads/version.ts';
+import {
+  GPU_VARIABLE,
+  hasGpuVariable,
+  privilegeOfBind,
+  withoutTrailingSlash,
+} from '../../../protocol/tenancy/host-grants.ts';
 import type { CreateContainer, Engine } from '../../foundation/docker/engine.ts';
 import { withholdSettings } from './withhold-settings.ts';
 

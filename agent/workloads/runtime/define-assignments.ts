@@ -1,8 +1,8 @@
+import { WORKER_MEMORY_LABEL } from '../../../protocol/foundation/worker-labels.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { WorkerAssignment } from '../../../protocol/schemas/foundation/worker.ts';
 import { formatBytes } from '../../../protocol/units.ts';
-import { WORKER_MEMORY_LABEL } from '../../../protocol/worker-labels.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';

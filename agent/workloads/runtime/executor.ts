@@ -1,12 +1,12 @@
 import assert from 'node:assert';
-import { optionsOf } from '../../../protocol/container-options.ts';
-import { cpuSharesOf } from '../../../protocol/cpu.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { extraName, extrasOf } from '../../../protocol/extra-containers.ts';
-import { shownNamesOf } from '../../../protocol/host-programs.ts';
 import type { MeshId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { HealthSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { optionsOf } from '../../../protocol/workloads/container-options.ts';
+import { cpuSharesOf } from '../../../protocol/workloads/cpu.ts';
+import { extraName, extrasOf } from '../../../protocol/workloads/extra-containers.ts';
+import { shownNamesOf } from '../../../protocol/workloads/host-programs.ts';
 import { type CreateContainer, type Engine, isLost, type PullProgress } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';

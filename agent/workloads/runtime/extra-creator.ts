@@ -1,8 +1,8 @@
-import { optionsOf, optionsWhere } from '../../../protocol/container-options.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { extraName, extrasOf, fromAllContainers, PAUSE } from '../../../protocol/extra-containers.ts';
 import type { MeshId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { optionsOf, optionsWhere } from '../../../protocol/workloads/container-options.ts';
+import { extraName, extrasOf, fromAllContainers, PAUSE } from '../../../protocol/workloads/extra-containers.ts';
 import type { CreateContainer, Engine, EngineContainer } from '../../foundation/docker/engine.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import { PAUSE_IMAGE } from './core/engine-garbage.ts';

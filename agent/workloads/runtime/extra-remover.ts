@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { extraName, extrasOf, PAUSE } from '../../../protocol/extra-containers.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
+import { extraName, extrasOf, PAUSE } from '../../../protocol/workloads/extra-containers.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import { unlessLost } from './call-errors.ts';

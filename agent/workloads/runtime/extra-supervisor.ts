@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { extraName, extrasOf, MAIN, PAUSE } from '../../../protocol/extra-containers.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
+import { extraName, extrasOf, MAIN, PAUSE } from '../../../protocol/workloads/extra-containers.ts';
 import { type Engine, isLost } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Log } from '../../foundation/lib/log.ts';

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { ResolvedSpec } from '../../../protocol/schemas/workloads/version.ts';
-import { isNamedPrivilege, type NamedPrivilege } from '../../../protocol/team-values.ts';
+import { isNamedPrivilege, type NamedPrivilege } from '../../../protocol/tenancy/team-values.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';
 import type { Machine } from './machine.ts';
 

@@ -1,10 +1,10 @@
-import { featuresUsed } from '../../../protocol/features-used.ts';
+import { featuresUsed } from '../../../protocol/foundation/features-used.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { replicaLimitsOf, replicaReservationOf } from '../../../protocol/replica-resources.ts';
 import type { WorkerAssignment } from '../../../protocol/schemas/foundation/worker.ts';
 import { ResolvedSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { replicaLimitsOf, replicaReservationOf } from '../../../protocol/workloads/replica-resources.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { storeCall } from '../../foundation/catalog/replicator.ts';

@@ -1,9 +1,9 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import type { ContainerId, ReservationId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { ContainerState, HostRecord, UnmanagedContainer } from '../../../protocol/schemas/foundation/host.ts';
 import type { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
+import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { type EngineEvent, HELPER_PREFIX } from '../../foundation/docker/engine.ts';
 import { defaultReserveBytes } from '../placement/core/capacity.ts';
 import type { AwardResult } from '../placement/core/ledger.ts';

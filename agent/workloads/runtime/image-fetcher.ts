@@ -1,9 +1,9 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { upstreamOf } from '../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../protocol/images/image-reference.ts';
+import { parseCachedName } from '../../../protocol/images/upstream-cache.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { PullProgress } from '../../../protocol/schemas/foundation/host.ts';
 import type { ResolvedSpec } from '../../../protocol/schemas/workloads/version.ts';
-import { parseCachedName } from '../../../protocol/upstream-cache.ts';
 import type { Engine, EngineImage, RegistryLogin } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { HostImages } from './options.ts';

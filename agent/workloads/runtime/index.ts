@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { cpuOvercommitOf } from '../../../protocol/foundation/private-cluster.ts';
 import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { cpuOvercommitOf } from '../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { HostRecord } from '../../../protocol/schemas/foundation/host.ts';
 import { teamCountOf } from '../../foundation/access/core/tenants.ts';

@@ -1,8 +1,8 @@
 import { type ExecFileException, execFile } from 'node:child_process';
 import { readFile, realpath } from 'node:fs/promises';
-import { PROTECTED_PATHS } from '../../../protocol/host-grants.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { type NamedPrivilege, pathOfPrivilege } from '../../../protocol/team-values.ts';
+import { PROTECTED_PATHS } from '../../../protocol/tenancy/host-grants.ts';
+import { type NamedPrivilege, pathOfPrivilege } from '../../../protocol/tenancy/team-values.ts';
 import {
   type HostFile,
   parseMounts,

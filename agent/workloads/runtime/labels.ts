@@ -1,11 +1,11 @@
 import Type from 'typebox';
 import { Check } from 'typebox/value';
-import { extrasOf, mapExtras } from '../../../protocol/extra-containers.ts';
 import type { ContainerId, MeshId } from '../../../protocol/ids.ts';
-import { reservationOf } from '../../../protocol/memory.ts';
 import { AppName, ContainerIdSchema, Name } from '../../../protocol/schemas/foundation/common.ts';
 import { Ipv4 } from '../../../protocol/schemas/traffic/network.ts';
 import { ResolvedSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { extrasOf, mapExtras } from '../../../protocol/workloads/extra-containers.ts';
+import { reservationOf } from '../../../protocol/workloads/memory.ts';
 import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { EngineContainer } from '../../foundation/docker/engine.ts';
@@ -129,7 +129,8 @@ export const extraLabels = (
 
 /** Returns the replica that an extra container belongs to, and its name there. Returns undefined for any other container. */
 export function extraOf({ labels }: Pick<EngineContainer, 'labels'>, meshId: MeshId) {
-  const [containerId, name] = [labels[labelKeys.container], labels[labelKeys.extra]];
+  const containerId = labels[labelKeys.container];
+  const name = labels[labelKeys.extra];
   if (labels[labelKeys.mesh] !== meshId || !Check(ContainerIdSchema, containerId) || !name) return undefined;
   return { containerId, name };
 }
@@ -255,7 +256,8 @@ function withEngineLimits(spec: ResolvedSpec, { memoryLimitBytes, cpuMilli }: En
 
 /** Reads a managed container's addresses from its labels. */
 export function decodeAddresses({ labels }: EngineContainer): ContainerAddresses {
-  const [address, lanAddress] = [labels[labelKeys.address], labels[labelKeys.lanAddress]];
+  const address = labels[labelKeys.address];
+  const lanAddress = labels[labelKeys.lanAddress];
   return { ...(Check(Ipv4, address) && { address }), ...(Check(Ipv4, lanAddress) && { lanAddress }) };
 }
 

@@ -1,6 +1,6 @@
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { HostInventory } from '../../../protocol/schemas/foundation/host-inventory.ts';
-import type { NamedPrivilege } from '../../../protocol/team-values.ts';
+import type { NamedPrivilege } from '../../../protocol/tenancy/team-values.ts';
 import type { PortKey } from '../placement/core/ports.ts';
 
 /** The machine properties that capacity and built-in labels are based on. They are read once, at startup. */

@@ -62,7 +62,8 @@ export class OwnItems {
   }
 
   #writeOf(name: string): StoreOp {
-    const [key, atMs] = [PREFIX + name, this.#unusedSinceMs.get(name)];
+    const key = PREFIX + name;
+    const atMs = this.#unusedSinceMs.get(name);
     return atMs === undefined ? { type: 'del', key } : { type: 'put', key, value: new TextEncoder().encode(`${atMs}`) };
   }
 }

@@ -184,7 +184,8 @@ export class PortWaiter {
   #onClosed(container: ManagedContainer, wait: Wait, port: number, listening: ListeningPorts | undefined): void {
     const { clock, fail, changed, isDownForPortChange } = this.#deps;
     const params = { port: String(port), listening: describeListening(port, listening) };
-    const [nowMs, open] = [clock.monotonicMs(), listening?.ports ?? []];
+    const nowMs = clock.monotonicMs();
+    const open = listening?.ports ?? [];
     // Loopback ports do not count, because databases run a temporary server there while they migrate.
     wait.elsewhereSinceMs = open.length > 0 && !open.includes(port) ? (wait.elsewhereSinceMs ?? nowMs) : undefined;
     const elsewhereMs = nowMs - (wait.elsewhereSinceMs ?? nowMs);

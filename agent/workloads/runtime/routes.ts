@@ -64,7 +64,8 @@ export const containerRoutes = defineRoutes<HostsPlatform>('containers', (api, c
     example: {},
     returns: Container,
     async handle(request, reply) {
-      const [{ container, verb: action }, { signal }] = [request.params, request.body];
+      const { container, verb: action } = request.params;
+      const { signal } = request.body;
       if (signal !== undefined && action !== 'kill')
         throw invalidInput('body', [{ pointer: '/signal', detail: msg('http.field-unknown') }]);
       const { stack, app, id: containerId } = find(context, container);

@@ -6,8 +6,14 @@
  *   names: Traefik is told to ignore the container, and an image with Caddy's labels is refused.
  * - An adopted app keeps the values that its old container had, whatever its team has set since.
  */
-import { hasLabelPrefix, isOptOut, isProgramLabel, isProgramVariable } from '../../../protocol/host-programs.ts';
+
 import type { ProgramSettings } from '../../../protocol/schemas/fleet/adoption.ts';
+import {
+  hasLabelPrefix,
+  isOptOut,
+  isProgramLabel,
+  isProgramVariable,
+} from '../../../protocol/workloads/host-programs.ts';
 import type { CreateContainer, EngineImage } from '../../foundation/docker/engine.ts';
 
 type Values = Readonly<Record<string, string>>;

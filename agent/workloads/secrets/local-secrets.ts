@@ -2,7 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { SecretRef } from '../../../protocol/schemas/workloads/secret-ref.ts';
-import { secretPathOf } from '../../../protocol/secret-refs.ts';
+import { secretPathOf } from '../../../protocol/workloads/secret-refs.ts';
 import type { ContainerSecrets, SecretsOwner } from '../runtime/container-secrets.ts';
 import type { SecretFiles } from './secret-files.ts';
 import type { SecretValues } from './secret-values.ts';

@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { problemOfError } from '../../../protocol/foundation/problem.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { problemOfError } from '../../../protocol/problem.ts';
-import { isJob } from '../../../protocol/run-state.ts';
 import type { Secret, SecretRestart } from '../../../protocol/schemas/workloads/secret.ts';
+import { isJob } from '../../../protocol/workloads/run-state.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';

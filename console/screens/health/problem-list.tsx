@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { bySeverity, needsAttention } from '../../../protocol/problem-kinds.ts';
+import { bySeverity, needsAttention } from '../../../protocol/health/problem-kinds.ts';
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
 import { commandLink } from '../../format/command-link.ts';
 import type { Tone } from '../../format/tone.ts';

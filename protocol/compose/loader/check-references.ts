@@ -31,7 +31,8 @@ export function checkReferences(root: Node, inactive: ReadonlySet<string>, conte
     if (inline?.value && child(service, 'build', 'dockerfile')?.value) {
       refuse(inline, msg('loader.exactly-one', { keys: ['dockerfile', 'dockerfile_inline'] }));
     }
-    const [scale, replicas] = [child(service, 'scale'), child(service, 'deploy', 'replicas')];
+    const scale = child(service, 'scale');
+    const replicas = child(service, 'deploy', 'replicas');
     if (scale && replicas && scale.value !== replicas.value) {
       refuse(scale, msg('loader.exactly-one', { keys: ['scale', 'deploy.replicas'] }));
     }

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
+import { linkPlaceholderOf } from '../../data/link-variables.ts';
 import { limits } from '../../limits.ts';
-import { linkPlaceholderOf } from '../../link-variables.ts';
 import { type Message, msg, toDetail } from '../../messages/message.ts';
 import type { SourceLocation, StackNotice } from '../../schemas/stacks/stack-document.ts';
 import type { LoadOptions, ProjectFiles, Usage } from '../project.ts';

@@ -27,7 +27,8 @@ const ESCAPES: Readonly<Record<string, string>> = {
 export function* statementsOf(text: string): Generator<{ name: string; text: string }> {
   const lines = text.split('\n');
   for (let index = 0; index < lines.length; index++) {
-    const [start, statement] = [index, lines[index]?.trim() ?? ''];
+    const start = index;
+    const statement = lines[index]?.trim() ?? '';
     const [head = statement, key = ''] = ASSIGNMENT.exec(statement) ?? [];
     const value = statement.slice(head.length).trimStart();
     const quote = /^["']/.exec(value)?.[0];

@@ -1,5 +1,5 @@
 /** Finds the access rules that a project shows. It only searches texts, so it errs on the side of finding one. */
-import type { OwnRuleKind } from '../../route-policies.ts';
+import type { OwnRuleKind } from '../../traffic/route-policies.ts';
 import { type ConfigurationText, configurationTextsOf } from './configuration-texts.ts';
 import type { Context } from './context.ts';
 import { socketMountOf } from './docker-socket.ts';

@@ -1,8 +1,8 @@
-import { containerOptions, optionsWhere } from '../../container-options.ts';
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
 import type { StackApp } from '../../schemas/stacks/stack-document.ts';
 import type { AppMode } from '../../schemas/workloads/app.ts';
+import { containerOptions, optionsWhere } from '../../workloads/container-options.ts';
 import { compact, isEmpty, uniqueBy } from './compact.ts';
 import { type App, type Context, containersOf, isJob } from './context.ts';
 import type { Field } from './field.ts';

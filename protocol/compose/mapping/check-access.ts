@@ -1,8 +1,8 @@
 import { msg } from '../../messages/message.ts';
-import { keepsOwnRule, OWN_RULES_LABEL } from '../../route-policies.ts';
-import { formatRoute } from '../../route-syntax.ts';
 import type { StackApp } from '../../schemas/stacks/stack-document.ts';
 import { hasAccessRule } from '../../schemas/traffic/route-policy.ts';
+import { keepsOwnRule, OWN_RULES_LABEL } from '../../traffic/route-policies.ts';
+import { formatRoute } from '../../traffic/route-syntax.ts';
 import type { AccessRules } from './access-rules.ts';
 import { type App, containersOf } from './context.ts';
 import type { Field } from './field.ts';
@@ -23,7 +23,9 @@ export function checkAccess(
   const { main } = app;
   if (main.get('x-shoal', 'checkAccessRules').flag() === false) return [];
   const sourceOf = (kind: keyof AccessRules) => containersOf(app).flatMap((each) => rules.get(each)?.[kind] ?? [])[0];
-  const [address, proxy, range] = [sourceOf('address'), sourceOf('proxy'), sourceOf('range')];
+  const address = sourceOf('address');
+  const proxy = sourceOf('proxy');
+  const range = sourceOf('range');
   // The routes from labels have the policies of their routers, and were behind a proxy before.
   const added = routes.filter(({ isFromLabels }) => !isFromLabels);
   const isRouted = (port: number) =>

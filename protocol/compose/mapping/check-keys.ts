@@ -1,4 +1,4 @@
-import { closestName } from '../../closest-name.ts';
+import { closestName } from '../../foundation/closest-name.ts';
 import { msg } from '../../messages/message.ts';
 import { isEmpty } from './compact.ts';
 import type { Field } from './field.ts';

@@ -1,14 +1,14 @@
+import { limits } from '../../limits.ts';
+import { msg } from '../../messages/message.ts';
+import { type HealthSpec, KEY_PATTERN } from '../../schemas/workloads/version.ts';
 import {
   type ContainerOptions,
   containerOptions,
   DEFAULT_PIDS_LIMIT,
   mapOptions,
   type OptionName,
-} from '../../container-options.ts';
-import { limits } from '../../limits.ts';
-import { msg } from '../../messages/message.ts';
-import { type HealthSpec, KEY_PATTERN } from '../../schemas/workloads/version.ts';
-import { hasUnknownTemplate, PLACEHOLDERS } from '../../swarm-templates.ts';
+} from '../../workloads/container-options.ts';
+import { hasUnknownTemplate, PLACEHOLDERS } from '../../workloads/swarm-templates.ts';
 import { compact } from './compact.ts';
 import type { Field } from './field.ts';
 

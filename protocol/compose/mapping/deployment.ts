@@ -1,14 +1,14 @@
-import { alertSettings, alertValuesOf, readAlertSetting } from '../../alert-settings.ts';
-import { autoscaleExamples, readAutoscale } from '../../autoscale-settings.ts';
+import { alertSettings, alertValuesOf, readAlertSetting } from '../../health/alert-settings.ts';
+import { parseMetricsEndpoint } from '../../inspection/metrics-endpoint.ts';
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
-import { parseMetricsEndpoint } from '../../metrics-endpoint.ts';
-import { parseAffinity } from '../../parse-affinity.ts';
 import type { Constraint } from '../../schemas/foundation/common.ts';
 import type { AlertThresholds } from '../../schemas/health/alert.ts';
 import type { Canary, CanaryTraffic, RolloutPolicy } from '../../schemas/workloads/rollout.ts';
 import type { Affinity, HealthSpec } from '../../schemas/workloads/version.ts';
-import { parseSleepAfter } from '../../sleep.ts';
+import { autoscaleExamples, readAutoscale } from '../../stacks/autoscale-settings.ts';
+import { parseSleepAfter } from '../../stacks/sleep.ts';
+import { parseAffinity } from '../../workloads/parse-affinity.ts';
 import { compact } from './compact.ts';
 import { type App, containersOf, isJob } from './context.ts';
 import type { Field } from './field.ts';
@@ -132,7 +132,8 @@ const mapSleepAfter = (field: Field): number | undefined =>
 
 /** As in `healthcheck.test`, a string is a shell command. An empty one turns the command off, for example through a variable. */
 function mapReleaseCommand(extension: Field) {
-  const [field, timeout] = [extension.get('releaseCommand'), extension.get('releaseCommandTimeout')];
+  const field = extension.get('releaseCommand');
+  const timeout = extension.get('releaseCommandTimeout');
   const backup = extension.get('releaseCommandBackup');
   for (const setting of [timeout, backup])
     if (setting.isSet && !field.isSet) setting.ignore(msg('release-commands.timeout-alone'));

@@ -1,5 +1,5 @@
 import { msg } from '../../messages/message.ts';
-import { isDockerSocket } from '../../system-paths.ts';
+import { isDockerSocket } from '../../workloads/system-paths.ts';
 import { type App, containersOf } from './context.ts';
 import type { Field } from './field.ts';
 

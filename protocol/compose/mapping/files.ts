@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
+import { isSecretName } from '../../foundation/names.ts';
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
-import { isSecretName } from '../../names.ts';
 import type { BuildSecret } from '../../schemas/stacks/build-context.ts';
 import type { StackDocument } from '../../schemas/stacks/stack-document.ts';
 import type { FileSpec } from '../../schemas/workloads/file.ts';
@@ -145,7 +145,8 @@ export function mapBuildSecret(context: Context, item: Field): BuildSecret | [] 
   const id = item.get('target').text() || source;
   if (!isSecretName(id)) return item.error(msg('mapping.invalid-secret-id')) ?? [];
   const definition = context.root.get('secrets', source);
-  const [variable, file] = [definition.get('environment').text(), definition.get('file').text()];
+  const variable = definition.get('environment').text();
+  const file = definition.get('file').text();
   const secret = secretNameOf(customNameOf(context, definition) ?? source);
   if (definition.get('external').flag()) return { id, secret };
   if (file && context.files.stat(file) === undefined) return { id, file, secret };

@@ -1,8 +1,8 @@
-import { isRepository, parseImageReference } from '../../image-reference.ts';
+import { isRepository, parseImageReference } from '../../images/image-reference.ts';
 import { limits } from '../../limits.ts';
-import { mayBeSecret } from '../../looks-secret.ts';
 import { msg } from '../../messages/message.ts';
 import type { BuildSecret } from '../../schemas/stacks/build-context.ts';
+import { mayBeSecret } from '../../stacks/looks-secret.ts';
 import { compact, uniqueBy } from './compact.ts';
 import type { Context } from './context.ts';
 import type { Field } from './field.ts';

@@ -1,5 +1,5 @@
-import { containerOptions } from '../../container-options.ts';
 import { type Message, msg } from '../../messages/message.ts';
+import { containerOptions } from '../../workloads/container-options.ts';
 
 /** How Shoal treats some keys. The keys below them are checked only if the table has a section for them. */
 export type KeyRule = { readonly keys: readonly string[] } & (

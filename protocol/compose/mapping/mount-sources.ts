@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { type Message, msg } from '../../messages/message.ts';
 import type { LocalMount, StackDocument } from '../../schemas/stacks/stack-document.ts';
+import { isRemote, parseNfsShare } from '../../storage/volume-mounts.ts';
 import { parseDuration } from '../../units.ts';
-import { isRemote, parseNfsShare } from '../../volume-mounts.ts';
 import { compact } from './compact.ts';
 import { type App, type Context, containersOf, customNameOf } from './context.ts';
 import type { Field } from './field.ts';
@@ -105,7 +105,8 @@ function sourceOf(context: Context, service: Field, field: Field, target: string
 }
 
 function withStandby(found: Source | LocalPath | undefined, definition: Field): Source | LocalPath | undefined {
-  const [standby, auto] = [definition.get('x-shoal', 'standby'), definition.get('x-shoal', 'autoFailover')];
+  const standby = definition.get('x-shoal', 'standby');
+  const auto = definition.get('x-shoal', 'autoFailover');
   const delay = definition.get('x-shoal', 'failoverDelay');
   if (found?.kind !== 'volume') {
     for (const field of [standby, auto, delay]) if (field.isSet) field.refuse(msg('mapping.why-no-option'));

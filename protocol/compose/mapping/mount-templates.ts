@@ -1,5 +1,5 @@
 import { msg } from '../../messages/message.ts';
-import { hasUnknownTemplate, PLACEHOLDER, placeholdersIn } from '../../swarm-templates.ts';
+import { hasUnknownTemplate, PLACEHOLDER, placeholdersIn } from '../../workloads/swarm-templates.ts';
 import { UNKNOWN_TEMPLATE } from './container.ts';
 import { type Context, customNameOf } from './context.ts';
 import type { Field } from './field.ts';

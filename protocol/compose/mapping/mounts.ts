@@ -3,7 +3,7 @@ import { msg } from '../../messages/message.ts';
 import type { LocalMount } from '../../schemas/stacks/stack-document.ts';
 import type { FileSpec } from '../../schemas/workloads/file.ts';
 import type { VolumeSpec } from '../../schemas/workloads/version.ts';
-import { isSystemPath } from '../../system-paths.ts';
+import { isSystemPath } from '../../workloads/system-paths.ts';
 import { compact } from './compact.ts';
 import { checkOption } from './container.ts';
 import type { Context } from './context.ts';
@@ -124,7 +124,8 @@ const withOptions = (text: string, options: readonly (string | number | false | 
   options.some(Boolean) ? `${text}:${options.filter(Boolean).join(',')}` : text;
 
 function tmpfsOf({ field, target, isReadOnly }: Mount): string {
-  const [size, mode] = [field.get('tmpfs', 'size').bytes(), field.get('tmpfs', 'mode').mode()];
+  const size = field.get('tmpfs', 'size').bytes();
+  const mode = field.get('tmpfs', 'mode').mode();
   return checkOption(
     field,
     'tmpfs',

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { MAIN, PAUSE } from '../../extra-containers.ts';
-import { isAppName, isName, isSecretName } from '../../names.ts';
+import { isAppName, isName, isSecretName } from '../../foundation/names.ts';
 import { DEFAULT_NETWORK } from '../../schemas/traffic/network.ts';
+import { MAIN, PAUSE } from '../../workloads/extra-containers.ts';
 
 /* Deployed stacks find their data by these names, so the rules must not change. */
 

@@ -1,7 +1,7 @@
 import { Check, Errors } from 'typebox/value';
-import { containerOptions, mapOptions } from '../../container-options.ts';
 import { msg } from '../../messages/message.ts';
 import { type SourceLocation, StackDocument } from '../../schemas/stacks/stack-document.ts';
+import { containerOptions, mapOptions } from '../../workloads/container-options.ts';
 import type { App } from './context.ts';
 import type { Field, Notices } from './field.ts';
 

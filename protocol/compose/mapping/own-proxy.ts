@@ -1,7 +1,7 @@
 /** A stack's own proxy, such as Caddy, shares ports 80 and 443 with the ingress: it gets the connections for the names of its TLS routes. */
 import { msg } from '../../messages/message.ts';
-import { formatRoute, isDnsName } from '../../route-syntax.ts';
 import { NO_TIMEOUT_MS } from '../../schemas/traffic/route.ts';
+import { formatRoute, isDnsName } from '../../traffic/route-syntax.ts';
 import { compact } from './compact.ts';
 import { configurationTextsOf } from './configuration-texts.ts';
 import type { Context } from './context.ts';
@@ -33,7 +33,8 @@ export function withImpliedTls(service: Field, route: Route): Route {
 
 /** Returns the HTTP routes that go with a proxy's TLS routes. It needs them for its redirects and its ACME challenges. */
 export function impliedHttpRoutesOf(service: Field, routes: readonly Route[]): Route[] {
-  const [http, https] = [publicPortOf(service, 80), publicPortOf(service, 443)];
+  const http = publicPortOf(service, 80);
+  const https = publicPortOf(service, 443);
   // A route by name would get around the policies of the default route.
   const isGuarded = routes.some((route) => !route.host && route.targetPort === http?.target && route.options?.policies);
   return routes.flatMap((route) => {

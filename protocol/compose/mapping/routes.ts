@@ -1,8 +1,8 @@
 import { msg } from '../../messages/message.ts';
-import { describeRemovedRules } from '../../route-policies.ts';
-import { readRoute, readRouteEntry } from '../../route-settings.ts';
-import { formatRoute } from '../../route-syntax.ts';
 import { routeLimits } from '../../schemas/traffic/route.ts';
+import { describeRemovedRules } from '../../traffic/route-policies.ts';
+import { readRoute, readRouteEntry } from '../../traffic/route-settings.ts';
+import { formatRoute } from '../../traffic/route-syntax.ts';
 import { addressOf } from './address-of.ts';
 import { uniqueBy } from './compact.ts';
 import type { Context } from './context.ts';

@@ -1,8 +1,8 @@
 import { Check } from 'typebox/value';
-import { isAddressRange } from '../../address-range.ts';
-import { readUser } from '../../policy-settings.ts';
-import { FRAMING_HEADER } from '../../route-policies.ts';
 import { RoutePolicy } from '../../schemas/traffic/route-policy.ts';
+import { isAddressRange } from '../../traffic/address-range.ts';
+import { readUser } from '../../traffic/policy-settings.ts';
+import { FRAMING_HEADER } from '../../traffic/route-policies.ts';
 import { parseDurationOrSeconds } from '../../units.ts';
 import { compact } from './compact.ts';
 

@@ -120,7 +120,8 @@ const precedenceOf = (options: Options) => ({
 
 /** Returns the labels of the backend of a router, or undefined if this service does not define it. */
 function backendOf(router: Options, services: Labels): Labels | undefined {
-  const [named, all] = [router.get('service'), namesIn(services)];
+  const named = router.get('service');
+  const all = namesIn(services);
   const backend = below(services, `${localName(named ?? all[0] ?? '')}.`);
   return (named === undefined ? all.length <= 1 : backend.size > 0) ? backend : undefined;
 }

@@ -1,5 +1,5 @@
-import { isWithin } from '../../route-policies.ts';
 import { accessRules, hasAccessRule, type RoutePolicy } from '../../schemas/traffic/route-policy.ts';
+import { isWithin } from '../../traffic/route-policies.ts';
 import { compact } from './compact.ts';
 import { redirectTargetOf } from './traefik-redirect.ts';
 import type { Router } from './traefik-routers.ts';

@@ -1,7 +1,7 @@
 import { msg } from '../../messages/message.ts';
-import { formatRoute, isDnsName, isPathPrefix } from '../../route-syntax.ts';
 import type { StackApp } from '../../schemas/stacks/stack-document.ts';
 import { hasAccessRule, type RoutePolicy } from '../../schemas/traffic/route-policy.ts';
+import { formatRoute, isDnsName, isPathPrefix } from '../../traffic/route-syntax.ts';
 import { compact, isEmpty } from './compact.ts';
 import type { Context } from './context.ts';
 import type { Field } from './field.ts';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { mapExtras } from '../../extra-containers.ts';
 import type { StackDocument } from '../../schemas/stacks/stack-document.ts';
 import type { BuiltImage } from '../../schemas/stacks/stack-source.ts';
+import { mapExtras } from '../../workloads/extra-containers.ts';
 import type { Build } from '../mapping/image.ts';
 
 /** Identifies the settings of a build that affect its image. It is the same in every checkout and stack, and has no secret's value. */

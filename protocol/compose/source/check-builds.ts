@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
-import { declaredArguments, installVariables, mountedSecrets, variablesOfSecret } from '../../build-inputs.ts';
 import { type Message, msg } from '../../messages/message.ts';
 import type { StackNotice } from '../../schemas/stacks/stack-document.ts';
+import { declaredArguments, installVariables, mountedSecrets, variablesOfSecret } from '../../stacks/build-inputs.ts';
 import type { Build } from '../mapping/image.ts';
 import { notice, noticeOf } from '../notices.ts';
 import type { LoadedSource } from './load-source.ts';

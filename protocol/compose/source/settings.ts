@@ -1,8 +1,8 @@
 import { ShoalError } from '../../errors.ts';
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
-import { parseRoute, type RouteAddress } from '../../route-syntax.ts';
 import type { StackSettings } from '../../schemas/stacks/stack-source.ts';
+import { parseRoute, type RouteAddress } from '../../traffic/route-syntax.ts';
 import { LoadContext } from '../loader/load-context.ts';
 import { LoadError } from '../loader/load-error.ts';
 import { readEnvFiles, withoutEntries } from '../loader/read-env-files.ts';
@@ -113,7 +113,8 @@ export function applySettings(source: StackSource, settings: StackSettings): Sta
   }
   for (const [name, value] of Object.entries(settings.set ?? {}))
     variables.set(name, { isUsed: false, ...variables.get(name), name, value, origin: 'set', isPending: true });
-  const [profiles, routes] = [changeProfiles(source.profiles, settings), changeRoutes(source.routes, settings)];
+  const profiles = changeProfiles(source.profiles, settings);
+  const routes = changeRoutes(source.routes, settings);
   const stored = [...variables.values()].filter(({ origin }) => origin === 'set');
   if (stored.length > limits.stackVariables || Math.max(profiles.length, routes.length) > limits.stackItems)
     throw new ShoalError(

@@ -1,5 +1,5 @@
+import { isPreviewVariable } from '../../foundation/names.ts';
 import { msg } from '../../messages/message.ts';
-import { isPreviewVariable } from '../../names.ts';
 import type { StackNotice } from '../../schemas/stacks/stack-document.ts';
 import { noticeOf } from '../notices.ts';
 import type { LoadOptions, Usage } from '../project.ts';
@@ -48,14 +48,17 @@ export function outdatedOf(stored: Variables, environment: ReadonlyMap<string, s
 
 /** Returns the variables after a load. Of the request's environment, they include only what the files use. */
 export function variablesAfter(stored: Variables, environment: ReadonlyMap<string, string>, usage: Usage): Variables {
-  const [before, inFiles] = [byName(stored), fileValuesOf(usage)];
+  const before = byName(stored);
+  const inFiles = fileValuesOf(usage);
   const lookups = Map.groupBy(
     usage.lookups.filter(({ name, value, at }) => name !== 'COMPOSE_PROJECT_NAME' && (at || value !== undefined)),
     ({ name }) => name,
   );
   const names = [...new Set([...before.keys(), ...inFiles.keys(), ...lookups.keys()])].sort();
   return names.flatMap((name): StoredVariable | [] => {
-    const [old, fileValue, uses = []] = [before.get(name), inFiles.get(name), lookups.get(name)];
+    const old = before.get(name);
+    const fileValue = inFiles.get(name);
+    const uses = lookups.get(name) ?? [];
     const found = currentValue(
       old,
       uses.length > 0 || old?.origin === 'set' ? environment.get(name) : undefined,

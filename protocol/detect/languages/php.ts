@@ -138,7 +138,8 @@ function installExtensions(files: SourceFiles, manifest: unknown, version: strin
   ];
   const select = (table: ReadonlyMap<string, string>) =>
     [...table.keys()].filter((name) => usual.includes(name) || required.includes(`"ext-${name}"`));
-  const [bundled, pecl] = [select(EXTENSIONS), select(PECL_EXTENSIONS)];
+  const bundled = select(EXTENSIONS);
+  const pecl = select(PECL_EXTENSIONS);
   const packages = new Set(
     [...bundled, ...pecl].flatMap((name) => EXTENSIONS.get(name) || PECL_EXTENSIONS.get(name) || []),
   );

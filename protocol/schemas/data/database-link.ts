@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { LINK_VARIABLE_PATTERN } from '../../link-variables.ts';
+import { LINK_VARIABLE_PATTERN } from '../../data/link-variables.ts';
 import { AppName, Name, Timestamp } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { StackNotice } from '../stacks/stack-document.ts';

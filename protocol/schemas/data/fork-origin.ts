@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { FORK_LIMITS, FORK_NAMES_MAX } from '../../fork-limits.ts';
+import { FORK_LIMITS, FORK_NAMES_MAX } from '../../data/fork-limits.ts';
 import { OperationIdSchema, StackName, Timestamp } from '../foundation/common.ts';
 
 export const forkLimitList = (description: string) =>

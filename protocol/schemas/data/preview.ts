@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { SECRET_NAME_PATTERN } from '../../names.ts';
+import { SECRET_NAME_PATTERN } from '../../foundation/names.ts';
 import { Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { codedDetail, detailOf } from '../foundation/message.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';

@@ -1,8 +1,8 @@
 import Type from 'typebox';
-import { approvalLimits } from '../../approvals.ts';
+import { approvalLimits } from '../../foundation/approvals.ts';
+import { APP_NAME_PATTERN, NAME_PATTERN, VOLUME_NAME_PATTERN } from '../../foundation/names.ts';
 import type { ContainerId, HostId, OperationId } from '../../ids.ts';
 import { limits } from '../../limits.ts';
-import { APP_NAME_PATTERN, NAME_PATTERN, VOLUME_NAME_PATTERN } from '../../names.ts';
 import { codedDetail } from './message.ts';
 
 /** Creates a string schema whose static type is a branded id. */

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { priorities } from '../../priority.ts';
+import { priorities } from '../../workloads/priority.ts';
 import { RebootHold } from '../fleet/reboot.ts';
 import { AlertReport } from '../health/alert.ts';
 import { BlobUsage, ResolvedImageName } from '../images/image.ts';

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { priorities } from '../../priority.ts';
+import { priorities } from '../../workloads/priority.ts';
 import { ResolvedImageName } from '../images/image.ts';
 import { containerNetworkFields, networkSpecFields } from '../traffic/network.ts';
 import { RoleName } from '../workloads/role.ts';

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { maxThresholds } from '../../alert-settings.ts';
+import { maxThresholds } from '../../health/alert-settings.ts';
 import { AppName, Name } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
 

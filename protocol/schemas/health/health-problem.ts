@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { severities } from '../../problem-kinds.ts';
+import { severities } from '../../health/problem-kinds.ts';
 import { AppName, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 

@@ -5,7 +5,7 @@ import {
   REPOSITORY_PATTERN,
   RESOLVED_IMAGE_PATTERN,
   TAG_PATTERN,
-} from '../../image-reference.ts';
+} from '../../images/image-reference.ts';
 import { limits } from '../../limits.ts';
 import { Bytes, Description, HostIdSchema, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 

@@ -1,6 +1,6 @@
 import Type from 'typebox';
-import { approvalLimits } from '../../approvals.ts';
-import { acquirableKinds, namedPrivilegeKinds, type Privilege, privileges } from '../../team-values.ts';
+import { approvalLimits } from '../../foundation/approvals.ts';
+import { acquirableKinds, namedPrivilegeKinds, type Privilege, privileges } from '../../tenancy/team-values.ts';
 import { AppName, Description, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
 import { command, orNull, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
 import { StackNotice } from '../stacks/stack-document.ts';

@@ -41,7 +41,8 @@ const states = {
   warning: ['warn', 'Warning'],
   failing: ['bad', 'Failing'],
 } as const;
-const [byMesh, byRfc2136] = [{ provider: ['mesh'] }, { provider: ['rfc2136'] }];
+const byMesh = { provider: ['mesh'] };
+const byRfc2136 = { provider: ['rfc2136'] };
 const Secret = Type.String({ pattern: '^[!-~]+$', maxLength: 1_024 });
 
 export const dnsZones = resource('dns-zone', {

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { isUnderLocalhost } from '../../localhost.ts';
+import { isUnderLocalhost } from '../../foundation/localhost.ts';
 import { field } from '../../resources/fields.ts';
 import { resource, type TypeOf } from '../../resources/resource.ts';
 import { type Constraint, HostIdSchema, Name } from '../foundation/common.ts';

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { HEADER_NAME } from '../../names.ts';
+import { HEADER_NAME } from '../../foundation/names.ts';
 import { AppName, Name } from '../foundation/common.ts';
 import { Port } from './network.ts';
 

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { RECENT_HOURS } from '../../recent-traffic.ts';
+import { RECENT_HOURS } from '../../traffic/recent-traffic.ts';
 import { AppName, Name } from '../foundation/common.ts';
 import { orNull } from '../foundation/request.ts';
 import { UsageHistory } from '../inspection/usage.ts';

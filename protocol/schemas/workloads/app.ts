@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { SLEEP_AFTER_MS } from '../../sleep.ts';
+import { SLEEP_AFTER_MS } from '../../stacks/sleep.ts';
 import {
   AppName,
   ContainerIdSchema,

@@ -1,6 +1,6 @@
 import Type from 'typebox';
+import { APP_NAME } from '../../foundation/names.ts';
 import { limits } from '../../limits.ts';
-import { APP_NAME } from '../../names.ts';
 import { Bytes, CpuMilli, HostIdSchema, memoryLimit, Name } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { RefusalRule } from '../foundation/operation.ts';

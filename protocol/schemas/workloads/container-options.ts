@@ -7,7 +7,7 @@ import {
   type OptionsWith,
   optionNames,
   optionsWhere,
-} from '../../container-options.ts';
+} from '../../workloads/container-options.ts';
 
 const ENTRIES_MAX = 64;
 const pattern = '^[^\\u0000]*$';

@@ -1,6 +1,6 @@
 import Type from 'typebox';
+import { ROLE_PATTERN } from '../../foundation/names.ts';
 import { limits } from '../../limits.ts';
-import { ROLE_PATTERN } from '../../names.ts';
 
 export const RoleName = Type.String({ pattern: ROLE_PATTERN, description: 'A replica role, such as `primary`.' });
 

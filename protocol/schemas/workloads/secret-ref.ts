@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { SECRET_NAME_PATTERN } from '../../names.ts';
+import { SECRET_NAME_PATTERN } from '../../foundation/names.ts';
 import { FileSpec } from './file.ts';
 
 export const SecretName = Type.String({ pattern: SECRET_NAME_PATTERN, maxLength: 128 });

@@ -1,7 +1,7 @@
 import Type from 'typebox';
-import { DEFAULT_RESERVATION_BYTES } from '../../memory.ts';
 import { field } from '../../resources/fields.ts';
 import { resource, type TypeOf } from '../../resources/resource.ts';
+import { DEFAULT_RESERVATION_BYTES } from '../../workloads/memory.ts';
 import { ForkOrigin } from '../data/fork-origin.ts';
 import {
   AppName,

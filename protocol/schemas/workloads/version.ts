@@ -1,7 +1,7 @@
 import Type from 'typebox';
+import { APP_NAME } from '../../foundation/names.ts';
 import { limits } from '../../limits.ts';
-import { APP_NAME } from '../../names.ts';
-import { priorities } from '../../priority.ts';
+import { priorities } from '../../workloads/priority.ts';
 import {
   AppName,
   Bytes,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { needsAttention } from '../../../protocol/problem-kinds.ts';
+import { needsAttention } from '../../../protocol/health/problem-kinds.ts';
 import type { DatabaseStats } from '../../../protocol/schemas/data/database.ts';
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
 import type { Reader } from './reader.ts';

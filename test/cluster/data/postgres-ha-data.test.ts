@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isPrimary } from '../../../protocol/held-roles.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
+import { isPrimary } from '../../../protocol/workloads/held-roles.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 
 const IMAGE = 'postgres:15-bookworm';

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { encodeJoinToken, type JoinToken, parseJoinToken } from '../../../protocol/token.ts';
+import { encodeJoinToken, type JoinToken, parseJoinToken } from '../../../protocol/foundation/token.ts';
 import type { RealCluster } from '../../framework/real-cluster.ts';
 import { RealHost } from '../../framework/real-host.ts';
 import { request } from './fleet.ts';

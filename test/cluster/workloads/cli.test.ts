@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseJoinToken } from '../../../protocol/token.ts';
+import { parseJoinToken } from '../../../protocol/foundation/token.ts';
 import { type CommandOutput, RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import { TAKE_PORTS } from '../../framework/take-ports.ts';
 import { waitFor } from '../../framework/wait.ts';

@@ -10,7 +10,7 @@ import { sourceKind } from '../../../agent/cli/config/kinds/source.ts';
 import { Mesh } from '../../../agent/cli/config/mesh.ts';
 import { planApply } from '../../../agent/cli/config/plan.ts';
 import { readConfig } from '../../../agent/cli/config/read-files.ts';
-import { unapprovedNeedsOf } from '../../../protocol/approvals.ts';
+import { unapprovedNeedsOf } from '../../../protocol/foundation/approvals.ts';
 import { resourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
 import { checkCells, kindsByStack } from '../intent/carry-over.ts';
 import { readInventory } from '../intent/inventory.ts';

@@ -5,7 +5,7 @@ import { lines } from '../../../console/format/rules.ts';
 import { expressionOf, presetOf } from '../../../console/format/schedule-preset.ts';
 import { formOf, type Request, requestOf } from '../../../console/screens/workloads/deploy/draft.ts';
 import { cellsOfVolume, volumeOfCells } from '../../../console/screens/workloads/deploy/volume-draft.ts';
-import { nextTick } from '../../../protocol/schedule.ts';
+import { nextTick } from '../../../protocol/workloads/schedule.ts';
 
 const name = fc.stringMatching(/^[a-z][a-z0-9]{0,5}$/);
 const path = fc.stringMatching(/^(\/[a-z0-9.]{1,5}){1,3}$/);

@@ -7,8 +7,8 @@ import { DEPTH_MAX, isTooComplex } from '../../../agent/foundation/lib/core/try-
 import { packTar, type TarItem } from '../../../protocol/archives/pack-tar.ts';
 import type { Bytes } from '../../../protocol/archives/tar-entry.ts';
 import { unpackTar } from '../../../protocol/archives/unpack-tar.ts';
-import { ByteReader } from '../../../protocol/byte-reader.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { ByteReader } from '../../../protocol/foundation/byte-reader.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { repeat } from '../../framework/bombs/corpus.ts';
 import { downloads, FUZZ_TIMEOUT, fuzzRuns, tarArchives } from '../../framework/bombs/fuzz.ts';

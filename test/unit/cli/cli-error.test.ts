@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ApiError } from '../../../agent/cli/cli-error.ts';
+import { problemOf } from '../../../protocol/foundation/problem.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { problemOf } from '../../../protocol/problem.ts';
 
 const tag = { repository: 'shop/web', tag: 'v1' };
 

@@ -1,8 +1,8 @@
 import { createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { run } from '../../../agent/cli/run.ts';
+import { problemOf } from '../../../protocol/foundation/problem.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { problemOf } from '../../../protocol/problem.ts';
 import { fakeProblem } from '../../framework/fake-problem.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { FakeApi } from './api-fake.ts';

@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Api } from '../../../agent/cli/client/api.ts';
 import { Session } from '../../../agent/cli/session.ts';
 import { Terminal } from '../../../agent/cli/terminal.ts';
+import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../protocol/inspection/shell-frames.ts';
 import type { ShellTicket } from '../../../protocol/schemas/inspection/shell.ts';
-import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../protocol/shell-frames.ts';
 import { fakeIo } from './io-fake.ts';
 
 /** A fake WebSocket that the test opens and breaks. */

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parseSpecFile } from '../../../agent/cli/parse/spec-file.ts';
-import { isAppName } from '../../../protocol/names.ts';
-import { scratchNameOf } from '../../../protocol/volume-mounts.ts';
+import { isAppName } from '../../../protocol/foundation/names.ts';
+import { scratchNameOf } from '../../../protocol/storage/volume-mounts.ts';
 import { fakeProblem } from '../../framework/fake-problem.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';

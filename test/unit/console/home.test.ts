@@ -3,7 +3,7 @@ import { roleAllows } from '../../../agent/foundation/access/core/roles.ts';
 import { matches, workloadsOf } from '../../../console/screens/health/overview/workloads.ts';
 import { linkToPage, placeOf, sectionsFor } from '../../../console/shell/sections.ts';
 import { parseRoute } from '../../../console/store/link.ts';
-import { accessActions } from '../../../protocol/actions.ts';
+import { accessActions } from '../../../protocol/foundation/actions.ts';
 import type { Database } from '../../../protocol/schemas/data/database.ts';
 import type { Me } from '../../../protocol/schemas/foundation/credential.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';

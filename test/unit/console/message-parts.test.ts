@@ -3,8 +3,8 @@ import { commandLink } from '../../../console/format/command-link.ts';
 import { messageParts } from '../../../console/format/message-parts.ts';
 import { formatField } from '../../../console/format/name.ts';
 import { translate } from '../../../console/text/zh/index.ts';
+import { problemKinds } from '../../../protocol/health/problem-kinds.ts';
 import { formatMessage, type Message, msg, toDetail, verbatim } from '../../../protocol/messages/message.ts';
-import { problemKinds } from '../../../protocol/problem-kinds.ts';
 import { resourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
 
 const id = `op_${'0'.repeat(26)}`;

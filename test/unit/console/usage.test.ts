@@ -5,7 +5,7 @@ import { seriesOf, summaryOf } from '../../../console/screens/inspection/metrics
 import { appendSample, backfill, RECENT_SAMPLES } from '../../../console/store/recent-usage.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Usage, UsageHistory } from '../../../protocol/schemas/inspection/usage.ts';
-import { splitCommand } from '../../../protocol/split-command.ts';
+import { splitCommand } from '../../../protocol/workloads/split-command.ts';
 
 describe('sparkline', () => {
   const box = { slots: 5, max: 10, width: 40, height: 20 };

@@ -11,7 +11,7 @@ import type { RoutePermission } from '../../../agent/foundation/http/permission.
 import type { Routes } from '../../../agent/foundation/http/route-context.ts';
 import { createServer } from '../../../agent/foundation/http/server.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
-import { accessActions } from '../../../protocol/actions.ts';
+import { accessActions } from '../../../protocol/foundation/actions.ts';
 import { commandKinds } from '../../../protocol/schemas/commands.ts';
 import { FakePlatform } from '../../framework/platform-fake.ts';
 import { sampleCommands } from './sample-commands.ts';

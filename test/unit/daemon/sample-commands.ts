@@ -1,6 +1,6 @@
 import type { AnyCommand } from '../../../agent/foundation/catalog/core/command.ts';
-import { actionOf } from '../../../protocol/actions.ts';
 import type { Digest } from '../../../protocol/digest.ts';
+import { actionOf } from '../../../protocol/foundation/actions.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { resourceKinds } from '../../../protocol/schemas/resource-kinds.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { groupByCause } from '../../../agent/health/problems/core/causes.ts';
-import type { ProblemKind } from '../../../protocol/problem-kinds.ts';
+import type { ProblemKind } from '../../../protocol/health/problem-kinds.ts';
 
 const of = (kind: ProblemKind, app?: string, more: object = {}) =>
   ({ kind, severity: 'critical', stack: app && 'shop', app, ...more }) as const;

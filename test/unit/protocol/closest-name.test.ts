@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { closestName } from '../../../protocol/closest-name.ts';
+import { closestName } from '../../../protocol/foundation/closest-name.ts';
 
 it.each([
   ['shop/wbe', 'shop/web'],

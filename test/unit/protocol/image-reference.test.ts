@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isImageReference } from '../../../protocol/image-reference.ts';
+import { isImageReference } from '../../../protocol/images/image-reference.ts';
 
 const hash = 'a'.repeat(64);
 

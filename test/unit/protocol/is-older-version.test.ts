@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isOlderVersion } from '../../../protocol/is-older-version.ts';
+import { isOlderVersion } from '../../../protocol/fleet/is-older-version.ts';
 
 it('orders versions as Semantic Versioning does', () => {
   const prereleases = ['alpha', 'alpha.1', 'alpha.beta', 'beta', 'beta.2', 'beta.11', 'rc.1'];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseSelector } from '../../../protocol/label-selector.ts';
+import { parseSelector } from '../../../protocol/workloads/label-selector.ts';
 
 const labels = { tier: 'web', 'example.com/env': 'test' };
 

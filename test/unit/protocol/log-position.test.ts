@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ContainerId } from '../../../protocol/ids.ts';
-import { LogPosition, timestampKey } from '../../../protocol/log-position.ts';
+import { LogPosition, timestampKey } from '../../../protocol/inspection/log-position.ts';
 import type { LogLine } from '../../../protocol/schemas/inspection/logs.ts';
 
 const lineOf = (hostName: string, time: string, change: Partial<LogLine> = {}): LogLine => ({

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mainUrl } from '../../../protocol/main-url.ts';
+import { mainUrl } from '../../../protocol/stacks/main-url.ts';
 
 it.each([
   [[], undefined],

@@ -6,10 +6,10 @@ import { pack, unpack } from '../../../agent/images/registry/thread/messages.ts'
 import { bidCodec } from '../../../agent/workloads/placement/auction-codec.ts';
 import type { Bid } from '../../../agent/workloads/placement/core/types.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { problemOf } from '../../../protocol/foundation/problem.ts';
 import { shoal } from '../../../protocol/generated/wire.js';
 import { type HostId, newId, type ReservationId } from '../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
-import { problemOf } from '../../../protocol/problem.ts';
 import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/foundation/operation.ts';
 import { deploy, openApi } from '../../framework/api-fixture.ts';
 import { CatalogMember } from '../../framework/catalog-member.ts';

@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { Compile } from 'typebox/compile';
 import { describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { problemOfError } from '../../../protocol/foundation/problem.ts';
 import { english } from '../../../protocol/messages/english.ts';
 import {
   formatMessage,
@@ -13,7 +14,6 @@ import {
   verbatim,
 } from '../../../protocol/messages/message.ts';
 import { render } from '../../../protocol/messages/template.ts';
-import { problemOfError } from '../../../protocol/problem.ts';
 import { Problem } from '../../../protocol/schemas/foundation/common.ts';
 
 const labelled = (text: Message | string): Message => msg('common.labelled', { label: 'h1', text });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { parsePortMapping, portRuns } from '../../../protocol/port-mapping.ts';
-import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
+import { parsePortMapping, portRuns } from '../../../protocol/workloads/port-mapping.ts';
+import { expandShorthands } from '../../../protocol/workloads/spec-shorthands.ts';
 
 const tcp = { protocol: 'tcp' };
 

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { expect, it } from 'vitest';
-import { FEATURES, requiresFeature } from '../../../protocol/features.ts';
+import { FEATURES, requiresFeature } from '../../../protocol/foundation/features.ts';
 import { type Formats, fingerprint, formatsWith, incompatibleFormats } from '../../framework/formats.ts';
 import { releasedFormats } from '../../framework/release-records.ts';
 

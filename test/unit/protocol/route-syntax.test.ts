@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { formatRoute, parseRoute, type RouteAddress } from '../../../protocol/route-syntax.ts';
+import { formatRoute, parseRoute, type RouteAddress } from '../../../protocol/traffic/route-syntax.ts';
 
 it.each<[string, RouteAddress]>([
   ['8080', { targetPort: 8080 }],

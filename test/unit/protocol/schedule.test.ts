@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { formatMessage } from '../../../protocol/messages/message.ts';
-import { checkSchedule, nextTick, previousTick } from '../../../protocol/schedule.ts';
+import { checkSchedule, nextTick, previousTick } from '../../../protocol/workloads/schedule.ts';
 
 const at = Date.parse;
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { encodeShellFrame } from '../../../protocol/shell-frames.ts';
-import { ShellLink } from '../../../protocol/shell-link.ts';
+import { encodeShellFrame } from '../../../protocol/inspection/shell-frames.ts';
+import { ShellLink } from '../../../protocol/inspection/shell-link.ts';
 
 /** A socket whose peer has disappeared, so closing it is never acknowledged. */
 class SilentSocket extends EventTarget {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { encodeJoinToken, type JoinToken, parseJoinToken } from '../../../protocol/foundation/token.ts';
 import { shoal } from '../../../protocol/generated/wire.js';
 import type { MeshId } from '../../../protocol/ids.ts';
-import { encodeJoinToken, type JoinToken, parseJoinToken } from '../../../protocol/token.ts';
 
 const token: JoinToken = {
   meshId: '0123456789abcdef' as MeshId,

@@ -53,7 +53,8 @@ async function drill(session: Session, flags: DrillFlags, [name]: readonly strin
   if (timeZone !== undefined && expression === undefined) throw usageError('--time-zone needs --schedule');
   if (name === undefined && flagCount > 0) throw usageError('a stack is required', 'shoal backup drill STACK');
   if (name === undefined) return list(session);
-  const [stack, api] = [parseName(name, 'stack'), await session.api()];
+  const stack = parseName(name, 'stack');
+  const api = await session.api();
   if (history) return printHistory(session, await fetchSchedule(api, stack));
   const options = { secrets: flags.secret, healthyDeadlineMs: flags.healthyDeadline, allowMissing };
   if (off || expression !== undefined) {

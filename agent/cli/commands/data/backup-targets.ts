@@ -56,7 +56,8 @@ export function addBackupTargets(backup: Command, handle: Handle): void {
 
 async function setTarget(session: Session, flags: AnyValues & ConfirmFlags, [text = '']: readonly string[]) {
   const name = parseName(text, 'target');
-  const [api, resources] = [await session.api(), await resourcesOf(session)];
+  const api = await session.api();
+  const resources = await resourcesOf(session);
   const given: Change = await readFieldFlags(session, fields, flags);
   const { item: before } = await api.find('getBackupTarget', { params: { name } });
   const change = { ...given, ...(await askForKeys(session, given, before)) };
@@ -115,7 +116,8 @@ async function offerSchedule(session: Session, name: string, canPrompt: boolean)
 /** Returns the keys that the flags lack, or that they give in another form. */
 async function askForKeys(session: Session, given: Change, before: BackupTarget | undefined): Promise<Change> {
   const address = given.address ?? before?.address ?? '';
-  const [isNew, isSftp] = [before === undefined, address.startsWith('sftp:')];
+  const isNew = before === undefined;
+  const isSftp = address.startsWith('sftp:');
   if (!isSftp && !address.startsWith('s3:')) throw usageError("--address must start with 's3:' or 'sftp:'");
   if (isNew && isSftp && !given.sshPrivateKey) throw usageError('--ssh-key-file is required for SFTP');
   if (isNew && !isSftp && !given.accessKeyId) throw usageError('--access-key-id is required for S3');

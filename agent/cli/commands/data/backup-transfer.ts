@@ -6,7 +6,7 @@ import {
   decryptBackup,
   encryptBackup,
   PASSPHRASE_LENGTH_MIN,
-} from '../../../../protocol/backup-file.ts';
+} from '../../../../protocol/data/backup-file.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { ask, canAsk } from '../../ask.ts';
 import { CliError, usageError } from '../../cli-error.ts';

@@ -1,7 +1,7 @@
 import { open, stat } from 'node:fs/promises';
 import { PassThrough, pipeline, Readable } from 'node:stream';
 import type { Command } from 'commander';
-import { importChoicesOf } from '../../../../protocol/import-choices.ts';
+import { importChoicesOf } from '../../../../protocol/data/import-choices.ts';
 import { isSequential, type Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { ask, canAsk } from '../../ask.ts';
 import { ApiError, usageError } from '../../cli-error.ts';
@@ -123,7 +123,7 @@ async function openGzip({ io }: Session, path: string): Promise<Readable> {
   let rest: AsyncIterator<string | Buffer>;
   try {
     if (path !== '-' && (await stat(path)).isDirectory())
-      return (await import('../../../../protocol/file-archive.ts')).packFiles(localTree, path);
+      return (await import('../../../../protocol/inspection/file-archive.ts')).packFiles(localTree, path);
     rest = (path === '-' ? io.in : (await open(path)).createReadStream())[Symbol.asyncIterator]();
     while (Buffer.concat(chunks).length < 2) {
       const { done, value } = await rest.next();

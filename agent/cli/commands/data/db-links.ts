@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
+import { LINK_VARIABLE_PATTERN } from '../../../../protocol/data/link-variables.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { LINK_VARIABLE_PATTERN } from '../../../../protocol/link-variables.ts';
 import type { LinkResult } from '../../../../protocol/schemas/data/database-link.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import { type Handle, positionals } from '../../command-module.ts';

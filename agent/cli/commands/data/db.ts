@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { databaseEngines } from '../../../../protocol/database-engines.ts';
+import { databaseEngines } from '../../../../protocol/data/database-engines.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import type { Database, DatabaseEngine, DatabaseStats } from '../../../../protocol/schemas/data/database.ts';
 import { CliError } from '../../cli-error.ts';

@@ -60,7 +60,8 @@ async function restoreBackup(session: Session, flags: RestoreFlags, args: readon
   const passphrase = await readPassphrase(session, flags);
   try {
     const daemon = await import('../../../daemon/main.ts');
-    const [config, { signal }] = [daemon.readConfig(session.io.env, flags), session];
+    const config = daemon.readConfig(session.io.env, flags);
+    const { signal } = session;
     const access = keys && { repository: { ...keys, passphrase }, backupId: flags.backup, signal };
     if (access && flags.list === true)
       return session.table(

@@ -90,7 +90,8 @@ function addRestore(program: Command, handle: Handle): void {
 async function restore(session: Session, flags: RestoreFlags, [name = '']: readonly string[]): Promise<void> {
   const [owner, part] = name.split('/');
   if (part) throw usageError(`'${name}' is not a stack`, `shoal restore ${owner} --only ${part}`);
-  const [stack, request] = [parseName(name, 'stack'), requestOf(flags)];
+  const stack = parseName(name, 'stack');
+  const request = requestOf(flags);
   const plan = await planRestore(session, flags, stack, request);
   if (plan === undefined) return;
   const consequence = consequenceOf(plan);
@@ -134,7 +135,8 @@ function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, table, 
       .filter((each) => each.isReplaced === isReplaced && !each.recoveredTo)
       .map((each) => (each.database ? `database ${each.stack}/${each.database}` : `volume ${volumeName(each)}`))
       .join(', ');
-  const [replaced, created] = [named(true), named(false)];
+  const replaced = named(true);
+  const created = named(false);
   const noUndo = notices.find(({ codedDetail }) => codedDetail?.code === 'restores.no-undo');
   const isKept = notices.some(({ codedDetail }) => codedDetail?.code === 'restores.second-history');
   const unlessKept = isKept ? ', unless its unreachable host returns' : '';

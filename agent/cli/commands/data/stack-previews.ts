@@ -120,7 +120,8 @@ async function variablesOf({ io }: Session, { env = [], envFile = [], unset = []
 }
 
 async function change(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
-  const [params, api] = [paramsOf(args), await session.api()];
+  const params = paramsOf(args);
+  const api = await session.api();
   const variables = await variablesOf(session, flags);
   const body = {
     isEnabled: flags.disable ? false : flags.enable,
@@ -162,7 +163,8 @@ function previewLines({ paint }: Session, { items }: Previews): string[] {
 }
 
 async function show(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [params, api] = [paramsOf(args), await session.api()];
+  const params = paramsOf(args);
+  const api = await session.api();
   const previews = await api.call('getPreviews', { params });
   if (session.options.json === true) return session.json(previews);
   const { isEnabled, maxPreviews, ttlMs, variables, problem, items } = previews;
@@ -193,7 +195,8 @@ async function approve(
 }
 
 async function forge(session: Session, flags: ForgeFlags, args: readonly string[]): Promise<void> {
-  const [params, api] = [paramsOf(args), await session.api()];
+  const params = paramsOf(args);
+  const api = await session.api();
   const omitted = flags.reset ? null : undefined;
   const { type = omitted, forgeUrl: url = omitted, tokenSecret = omitted } = flags;
   const body = { type, url, tokenSecret, statuses: flags.statuses ? flags.statuses === 'on' : flags.reset };

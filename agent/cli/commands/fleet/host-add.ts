@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { shellQuote } from '../../../../protocol/foundation/shell-quote.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { JoinCommand } from '../../../../protocol/schemas/foundation/join-token.ts';
-import { shellQuote } from '../../../../protocol/shell-quote.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import type { Handle } from '../../command-module.ts';
 import { joinOptions, type TokenFlags, tokenRequestOf } from '../../flags/join-token.ts';

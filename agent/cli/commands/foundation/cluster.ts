@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { isInCluster } from '../../../../protocol/private-cluster.ts';
+import { isInCluster } from '../../../../protocol/foundation/private-cluster.ts';
 import type { Cluster } from '../../../../protocol/schemas/foundation/cluster.ts';
 import { forFlag, usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { isLoopbackHost } from '../../../../protocol/localhost.ts';
+import { isLoopbackHost } from '../../../../protocol/foundation/localhost.ts';
 import { ask, canAsk } from '../../ask.ts';
 import { usageError } from '../../cli-error.ts';
 import { contextNotFound, contextsPath, readContexts, saveToken, writeContexts } from '../../client/contexts.ts';

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { isBehind } from '../../../../protocol/is-behind.ts';
-import { maintenanceOf } from '../../../../protocol/maintenance-of.ts';
+import { isBehind } from '../../../../protocol/fleet/is-behind.ts';
+import { maintenanceOf } from '../../../../protocol/foundation/maintenance-of.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { usageError, withNext } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { isLoopbackHost } from '../../../../protocol/localhost.ts';
+import { isLoopbackHost } from '../../../../protocol/foundation/localhost.ts';
 import type { UserSession } from '../../../../protocol/schemas/foundation/user.ts';
 import { ask, canAsk } from '../../ask.ts';
 import { CliError, hasCode, usageError, withNext } from '../../cli-error.ts';

@@ -3,16 +3,16 @@ import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import { apiPath } from '../../../../protocol/api-client.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { isBehind } from '../../../../protocol/is-behind.ts';
-import { isUnderLocalhost } from '../../../../protocol/localhost.ts';
-import { needsAttention } from '../../../../protocol/problem-kinds.ts';
-import { isAwaitedRoute } from '../../../../protocol/route-ports.ts';
+import { isBehind } from '../../../../protocol/fleet/is-behind.ts';
+import { isUnderLocalhost } from '../../../../protocol/foundation/localhost.ts';
+import { needsAttention } from '../../../../protocol/health/problem-kinds.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { WAS_REACHABLE_LABEL } from '../../../../protocol/schemas/foundation/reachability.ts';
 import type { HealthProblem } from '../../../../protocol/schemas/health/health-problem.ts';
 import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { IngressStatus } from '../../../../protocol/schemas/traffic/ingress.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import { isAwaitedRoute } from '../../../../protocol/traffic/route-ports.ts';
 import { certificateWarningsOf } from '../../certificate-warnings.ts';
 import { CliError, nextStep } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
@@ -114,7 +114,8 @@ async function runDoctor(
     }
     if (problems.length > 0) session.lines(['', ...problemLines(problems, session.paint)]);
   }
-  const [failed, found] = [checks.filter((check) => !check.ok).length, problems.filter(needsAttention).length];
+  const failed = checks.filter((check) => !check.ok).length;
+  const found = problems.filter(needsAttention).length;
   const results = [
     found > 0 && `found ${count(found, 'problem')}`,
     failed > 0 && `${failed} of ${checks.length} checks failed`,

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
+import { scopeOf } from '../../../../protocol/health/silence-scope.ts';
 import type { Silence } from '../../../../protocol/schemas/health/silence.ts';
-import { scopeOf } from '../../../../protocol/silence-scope.ts';
 import { usageError } from '../../cli-error.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { option } from '../../flags/option.ts';

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { countReadyReplicas, isPhaseKnown } from '../../../../protocol/container-status.ts';
 import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
+import { countReadyReplicas, isPhaseKnown } from '../../../../protocol/workloads/container-status.ts';
 import { nextStep } from '../../cli-error.ts';
 import type { CommandModule, Handle } from '../../command-module.ts';
 import { FIRST_COMMAND } from '../../help.ts';

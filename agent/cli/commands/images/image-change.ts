@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { parseReplicationTarget } from '../../../../protocol/replication-target.ts';
+import { parseReplicationTarget } from '../../../../protocol/images/replication-target.ts';
 import type { ReplicationRequest } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { usageError } from '../../cli-error.ts';
 import { expandReference } from '../../client/resolve-image.ts';

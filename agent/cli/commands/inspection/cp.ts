@@ -36,7 +36,8 @@ function addCp(parent: Command, handle: Handle): void {
 const REMOTE = /^([^/.:][^:]*):(.*)$/s;
 
 async function copy(session: Session, flags: FileAccess, source: string, destination: string): Promise<CopyResult> {
-  const [from, to] = [REMOTE.exec(source), REMOTE.exec(destination)];
+  const from = REMOTE.exec(source);
+  const to = REMOTE.exec(destination);
   const [, target, path] = from ?? to ?? [];
   if (target === undefined || (from && to))
     throw usageError(
@@ -46,7 +47,7 @@ async function copy(session: Session, flags: FileAccess, source: string, destina
   const api = await session.api();
   const [container] = await runningContainers(api, target);
   const request = { params: { container }, query: { path: path || '.', container: flags.container, user: flags.user } };
-  const { packFiles, unpackFiles } = await import('../../../../protocol/file-archive.ts');
+  const { packFiles, unpackFiles } = await import('../../../../protocol/inspection/file-archive.ts');
   using progress = byteProgress(session, 'copying');
   // The API client would report an unreadable local file as a failed connection.
   let sourceError: unknown;

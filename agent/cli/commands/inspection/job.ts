@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { isActive, runDurationMs } from '../../../../protocol/run-state.ts';
-import { upcomingTick } from '../../../../protocol/schedule.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
+import { isActive, runDurationMs } from '../../../../protocol/workloads/run-state.ts';
+import { upcomingTick } from '../../../../protocol/workloads/schedule.ts';
 import { CliError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';

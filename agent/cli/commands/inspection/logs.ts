@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { AROUND_MS } from '../../../../protocol/access-log-text.ts';
 import type { ApiQuery } from '../../../../protocol/api-client.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { AROUND_MS } from '../../../../protocol/inspection/access-log-text.ts';
+import { LogPosition, timestampKey } from '../../../../protocol/inspection/log-position.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { LogPosition, timestampKey } from '../../../../protocol/log-position.ts';
 import type { LogEntry, LogLine } from '../../../../protocol/schemas/inspection/logs.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';

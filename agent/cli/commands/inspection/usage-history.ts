@@ -25,7 +25,9 @@ export const appIn = (target: string | undefined) => (target?.split('/').length 
 /** Prints the usage history of an app, a container or a host. */
 export async function showHistory(session: Session, flags: HistoryFlags, target: string | undefined): Promise<void> {
   const { host, container } = flags;
-  const [api, app, query] = [await session.api(), appIn(target), rangeQuery(flags)];
+  const api = await session.api();
+  const app = appIn(target);
+  const query = rangeQuery(flags);
   if (container !== undefined && (target === undefined || app !== undefined))
     throw usageError('--container needs a replica, such as STACK/APP/0');
   if (host !== undefined && target === undefined)

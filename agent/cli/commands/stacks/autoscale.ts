@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
+import type { AutoscalePolicy, Autoscaler } from '../../../../protocol/schemas/stacks/autoscale.ts';
 import {
   type AutoscaleSetting,
   formatMetric,
   settingOf,
   targetsOf,
   writeAutoscale,
-} from '../../../../protocol/autoscale-settings.ts';
-import type { AutoscalePolicy, Autoscaler } from '../../../../protocol/schemas/stacks/autoscale.ts';
+} from '../../../../protocol/stacks/autoscale-settings.ts';
 import type { Api } from '../../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { repeatable } from '../../flags/option.ts';

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { deployedApps, deployKeyOf, refPatterns } from '../../../../protocol/build-summary.ts';
 import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import { deployedApps, deployKeyOf, refPatterns } from '../../../../protocol/stacks/build-summary.ts';
 import { usageError } from '../../cli-error.ts';
 import { findBuild } from '../../client/find-build.ts';
 import type { Handle, Handler } from '../../command-module.ts';

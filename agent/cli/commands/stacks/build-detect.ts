@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { type Command, Option } from 'commander';
-import { settingsOf, specOf } from '../../../../protocol/build-settings.ts';
 import type { Detection } from '../../../../protocol/schemas/stacks/build-detection.ts';
+import { settingsOf, specOf } from '../../../../protocol/stacks/build-settings.ts';
 import { usageError } from '../../cli-error.ts';
 import type { Handle, Handler } from '../../command-module.ts';
 import { type DefinitionFlags, uploadSettings, withScriptFlags } from '../../flags/build-definition.ts';

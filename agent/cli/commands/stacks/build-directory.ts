@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import type { Command } from 'commander';
-import { isTag, namespaceOf } from '../../../../protocol/image-reference.ts';
+import { isTag, namespaceOf } from '../../../../protocol/images/image-reference.ts';
 import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import { usageError } from '../../cli-error.ts';
 import { type DefinitionFlags, uploadSettings, withRecipeFlags } from '../../flags/build-definition.ts';

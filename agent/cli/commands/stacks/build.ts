@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { queueName } from '../../../../protocol/build-summary.ts';
 import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
+import { queueName } from '../../../../protocol/stacks/build-summary.ts';
 import { usageError } from '../../cli-error.ts';
 import { findBuild } from '../../client/find-build.ts';
 import type { CommandModule, Handle, Handler } from '../../command-module.ts';

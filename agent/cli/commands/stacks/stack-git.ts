@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
-import { refName } from '../../../../protocol/build-summary.ts';
 import type { BuildWebhook } from '../../../../protocol/schemas/stacks/build-trigger.ts';
+import { refName } from '../../../../protocol/stacks/build-summary.ts';
 import { usageError } from '../../cli-error.ts';
 import { publicUrl } from '../../client/public-url.ts';
 import type { Handle, Handler } from '../../command-module.ts';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { findEngine } from '../../../../protocol/database-engines.ts';
+import { findEngine } from '../../../../protocol/data/database-engines.ts';
 import type { TemplateVariable } from '../../../../protocol/schemas/stacks/template.ts';
 import { type Handle, type Handler, positionals } from '../../command-module.ts';
 import { fetchTemplate } from '../../stack/fetch-template.ts';

@@ -36,7 +36,8 @@ async function transferStack(
   [name = '', to]: readonly string[],
 ): Promise<void> {
   if ((to === undefined) !== (flags.toAdmins === true)) throw usageError('give either a team or --to-admins');
-  const [stack, team] = [parseName(name, 'stack'), to === undefined ? null : parseName(to, 'team')];
+  const stack = parseName(name, 'stack');
+  const team = to === undefined ? null : parseName(to, 'team');
   const api = await session.api();
   const body = { team, from: flags.from, force: flags.force };
   const plan = await api.call('transferStack', { params: { stack }, query: { dryRun: true }, body });

@@ -3,7 +3,7 @@ import { Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
-import { deployStatusOf } from '../../../../protocol/stack-parts.ts';
+import { deployStatusOf } from '../../../../protocol/stacks/stack-parts.ts';
 import { CliError } from '../../cli-error.ts';
 import { fetchLastBackup } from '../../client/backups.ts';
 import type { CommandModule, Handle, Handler } from '../../command-module.ts';
@@ -184,7 +184,8 @@ async function listStacks(session: Session, flags: { readonly bin?: boolean }): 
 
 async function showStack(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const stack = await getStack(session, args);
-  const [api, params] = [await session.api(), paramsOf(args)];
+  const api = await session.api();
+  const params = paramsOf(args);
   const git = stack.git && (await api.call('getGitStack', { params }));
   const installed = stack.hasSource && !git ? await installedTemplateOf(session, stack.name) : undefined;
   const template = installed && { id: installed.id, hasUpdate: await hasUpdate(session, installed) };

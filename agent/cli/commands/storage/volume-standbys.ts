@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
-import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
+import { failoverDelaysMs } from '../../../../protocol/storage/standby-age.ts';
 import { usageError } from '../../cli-error.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';

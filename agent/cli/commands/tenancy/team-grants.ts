@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { withoutTrailingSlash } from '../../../../protocol/host-grants.ts';
 import type { ApprovalRevocation, GrantUse } from '../../../../protocol/schemas/tenancy/team-requests.ts';
-import { isNamedPrivilege, type Privilege, privileges } from '../../../../protocol/team-values.ts';
+import { withoutTrailingSlash } from '../../../../protocol/tenancy/host-grants.ts';
+import { isNamedPrivilege, type Privilege, privileges } from '../../../../protocol/tenancy/team-values.ts';
 import { isAgreed } from '../../ask.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import type { Handle } from '../../command-module.ts';

@@ -1,7 +1,7 @@
 import { Argument, type Command, Option } from 'commander';
 import type { OwnedKind, TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { Team } from '../../../../protocol/schemas/tenancy/team-requests.ts';
-import { ownedKinds, teamRoles } from '../../../../protocol/team-values.ts';
+import { ownedKinds, teamRoles } from '../../../../protocol/tenancy/team-values.ts';
 import { usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';

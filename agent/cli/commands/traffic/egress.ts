@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import type { AllowList } from '../../../../protocol/egress.ts';
+import type { AllowList } from '../../../../protocol/foundation/egress.ts';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { NetworkExceptions } from '../../../../protocol/schemas/traffic/egress.ts';
 import { usageError } from '../../cli-error.ts';

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import { parseFloatingPort } from '../../../../protocol/floating-ports.ts';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { FloatingAddress } from '../../../../protocol/schemas/traffic/floating.ts';
+import { parseFloatingPort } from '../../../../protocol/traffic/floating-ports.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { forFlag, usageError } from '../../cli-error.ts';
 import type { Handle } from '../../command-module.ts';
 import { repeatable } from '../../flags/option.ts';

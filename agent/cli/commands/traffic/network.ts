@@ -1,9 +1,9 @@
 import { type Command, Option } from 'commander';
-import { appNamesOf } from '../../../../protocol/app-names.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { localShareOf } from '../../../../protocol/local-share.ts';
 import type { AppAddress, Macvlan, Network } from '../../../../protocol/schemas/traffic/network.ts';
 import { DEFAULT_NETWORK } from '../../../../protocol/schemas/traffic/network.ts';
+import { localShareOf } from '../../../../protocol/traffic/local-share.ts';
+import { appNamesOf } from '../../../../protocol/workloads/app-names.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { accessLogText } from '../../../../protocol/access-log-text.ts';
 import type { ApiQuery } from '../../../../protocol/api-client.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { accessLogText } from '../../../../protocol/inspection/access-log-text.ts';
+import { LogPosition } from '../../../../protocol/inspection/log-position.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { LogPosition } from '../../../../protocol/log-position.ts';
 import type { AccessLogEntry } from '../../../../protocol/schemas/inspection/access-log.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import { CliError, usageError } from '../../cli-error.ts';

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { PathTraffic } from '../../../../protocol/schemas/traffic/traffic.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import type { Handle } from '../../command-module.ts';
 import { type RangeFlags, rangeQuery, warnOfLimitations, withRangeFlags } from '../../flags/range.ts';
 import { count } from '../../view/format.ts';

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { routeNameOf } from '../../../../protocol/route-name.ts';
-import { policyPathOf, ruleNamesOf } from '../../../../protocol/route-policies.ts';
-import type { RouteSettings } from '../../../../protocol/route-settings.ts';
-import { formatRoute, parseRoute } from '../../../../protocol/route-syntax.ts';
 import type { DomainCheck } from '../../../../protocol/schemas/traffic/domain-check.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { routeNameOf } from '../../../../protocol/traffic/route-name.ts';
+import { policyPathOf, ruleNamesOf } from '../../../../protocol/traffic/route-policies.ts';
+import type { RouteSettings } from '../../../../protocol/traffic/route-settings.ts';
+import { formatRoute, parseRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { noteCertificates } from '../../certificate-warnings.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { isPhaseKnown, staleReason } from '../../../../protocol/container-status.ts';
-import { cpuLimitOf } from '../../../../protocol/cpu.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { shownRolesOf } from '../../../../protocol/held-roles.ts';
-import { portRuns } from '../../../../protocol/port-mapping.ts';
 import type { Container, ExtraState } from '../../../../protocol/schemas/foundation/host.ts';
+import { isPhaseKnown, staleReason } from '../../../../protocol/workloads/container-status.ts';
+import { cpuLimitOf } from '../../../../protocol/workloads/cpu.ts';
+import { shownRolesOf } from '../../../../protocol/workloads/held-roles.ts';
+import { portRuns } from '../../../../protocol/workloads/port-mapping.ts';
 import { CliError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { resolveContainerId } from '../../client/resolve-container.ts';

@@ -277,7 +277,8 @@ async function setTraffic(session: Session, flags: TrafficFlags, args: readonly 
   const [text] = positionals(args);
   const given = trafficOf(flags.weight, flags.header, flags.cookie);
   if (given === undefined && flags.reset !== true) throw usageError('specify --weight, --header, --cookie or --reset');
-  const [api, params] = [await session.api(), parseApp(text)];
+  const api = await session.api();
+  const params = parseApp(text);
   const { cluster, rollout, version } = deploymentIn(await api.call('getApp', { params }), flags.cluster);
   const traffic = { ...(flags.reset === true ? {} : rollout?.traffic), ...given };
   const response = await api

@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline/promises';
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { isSecretName } from '../../../../protocol/foundation/names.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { isSecretName } from '../../../../protocol/names.ts';
 import type { Secret, SecretChange, SecretUpdate } from '../../../../protocol/schemas/workloads/secret.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';

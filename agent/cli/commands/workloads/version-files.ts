@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import type { VersionDiff } from '../../../../protocol/schemas/workloads/version-diff.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import { CliError, hasCode, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type Handle, positionals } from '../../command-module.ts';
@@ -83,7 +83,8 @@ async function patchesOf(api: Api, app: AppName, diff: VersionDiff): Promise<Rea
   const patches = new Map<string, string>();
   for (const change of diff.changes) {
     const path = filePathOf(change);
-    const [before, after] = [change.from, change.to] as (FileSide | undefined)[];
+    const before = change.from as FileSide | undefined;
+    const after = change.to as FileSide | undefined;
     if (path === undefined || before?.sha256 === after?.sha256) continue;
     const [left, right] = await Promise.all([textOf(api, app, before), textOf(api, app, after)]);
     const patch = await patchOf(path, { number: diff.from, text: left }, { number: diff.to, text: right });

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import manifest from '../../../../package.json' with { type: 'json' };
-import { deployOfVersion } from '../../../../protocol/deploy-history.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { deployOfVersion } from '../../../../protocol/stacks/deploy-history.ts';
 import { usageError } from '../../cli-error.ts';
 import type { CommandModule, Handle } from '../../command-module.ts';
 import { positionals } from '../../command-module.ts';

@@ -1,8 +1,6 @@
 import Type from 'typebox';
-import { DEFAULT_CPU_PERCENT } from '../../../../protocol/autoscale-settings.ts';
 import { isEnvFileName } from '../../../../protocol/compose/source/file-recorder.ts';
-import { extrasOf } from '../../../../protocol/extra-containers.ts';
-import { routeAddressKeyOf } from '../../../../protocol/route-syntax.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { AppName } from '../../../../protocol/schemas/foundation/common.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { NetworkExceptions } from '../../../../protocol/schemas/traffic/egress.ts';
@@ -11,7 +9,9 @@ import { RouteRequest, routeOptionResets } from '../../../../protocol/schemas/tr
 import { type App, AppChange, DeployRequest } from '../../../../protocol/schemas/workloads/app.ts';
 import { FileSpec } from '../../../../protocol/schemas/workloads/file.ts';
 import { ExtraSpec, type Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import { DEFAULT_CPU_PERCENT } from '../../../../protocol/stacks/autoscale-settings.ts';
+import { routeAddressKeyOf } from '../../../../protocol/traffic/route-syntax.ts';
+import { extrasOf } from '../../../../protocol/workloads/extra-containers.ts';
 import { usageError } from '../../cli-error.ts';
 import { defineKind, type Kind, type Live, refuseChange, STORED, type Update } from '../kind.ts';
 import { isOverridden, isOwnPart, type Mesh } from '../mesh.ts';
@@ -208,7 +208,8 @@ const apps: Kind = defineKind({
   async put(update, mesh, runner) {
     const { names, values, change, before } = update;
     const { mode: _mode, cluster: _cluster, spec: _spec, replicas, autoscale, ...settings } = change;
-    const [{ api }, [stack = '', app = '']] = [mesh, names];
+    const { api } = mesh;
+    const [stack = '', app = ''] = names;
     const { spec, keepImageOf } = await chooseSpec(update, mesh);
     if (spec) await runner.follow(await api.send('deploy', deployOf(update, spec, keepImageOf)));
     if (Object.keys(settings).length > 0) await api.call('putApp', { params: { stack, app }, body: settings });

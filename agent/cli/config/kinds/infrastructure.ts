@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import Type from 'typebox';
-import { PRIVATE_CLUSTER_LABEL, privateSelector } from '../../../../protocol/private-cluster.ts';
+import { PRIVATE_CLUSTER_LABEL, privateSelector } from '../../../../protocol/foundation/private-cluster.ts';
+import { DETECTED_LABELS, WORKER_MEMORY_LABEL } from '../../../../protocol/foundation/worker-labels.ts';
 import { ClusterChange } from '../../../../protocol/schemas/foundation/cluster.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { HostChange } from '../../../../protocol/schemas/foundation/host.ts';
@@ -11,7 +12,6 @@ import { CertificateUpload } from '../../../../protocol/schemas/traffic/certific
 import { EgressSettings } from '../../../../protocol/schemas/traffic/egress.ts';
 import { FloatingAddressRequest } from '../../../../protocol/schemas/traffic/floating.ts';
 import { NetworkRequest } from '../../../../protocol/schemas/traffic/network.ts';
-import { DETECTED_LABELS, WORKER_MEMORY_LABEL } from '../../../../protocol/worker-labels.ts';
 import { usageError } from '../../cli-error.ts';
 import { defineKind, type Kind, refuseChange, STORED } from '../kind.ts';
 import type { Mesh } from '../mesh.ts';

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { actionOf } from '../../../../protocol/actions.ts';
+import { actionOf } from '../../../../protocol/foundation/actions.ts';
 import { ResourceClient, routeOf } from '../../../../protocol/resources/client.ts';
 import type { Field } from '../../../../protocol/resources/fields.ts';
 import { defaultsOf } from '../../../../protocol/resources/fields.ts';

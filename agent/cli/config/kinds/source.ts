@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import Type from 'typebox';
-import { deployKeyOf } from '../../../../protocol/build-summary.ts';
 import { formatNotice } from '../../../../protocol/compose/format-notice.ts';
 import { hashedName } from '../../../../protocol/compose/mapping/names.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
@@ -17,6 +16,7 @@ import type {
   StackSettings,
   StackVariable,
 } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import { deployKeyOf } from '../../../../protocol/stacks/build-summary.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import { defineKind, type Live, type Review, type Runner, STORED, type Update } from '../kind.ts';
 import { isOwnPart, type Mesh } from '../mesh.ts';
@@ -249,7 +249,9 @@ function hasOpenPush({ git, hasSource, deploy }: Stack, { me }: Mesh): boolean {
 }
 
 async function gitOutcome(update: Update<SourceValues>, settings: StackSettings, stack: Stack | undefined, mesh: Mesh) {
-  const [[name = ''], git, old] = [update.names, update.values.git, update.before?.git];
+  const [name = ''] = update.names;
+  const git = update.values.git;
+  const old = update.before?.git;
   const fields = Object.keys(GitSettings.properties).filter(
     (field) => !isSameSetting(partAt(git, field), partAt(old, field)),
   );

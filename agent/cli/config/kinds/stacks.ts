@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { databaseEngines } from '../../../../protocol/database-engines.ts';
+import { databaseEngines } from '../../../../protocol/data/database-engines.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { type DatabaseEngine, DatabaseName, DatabaseRequest } from '../../../../protocol/schemas/data/database.ts';
 import { PreviewsChange, previewDefaults, StackForgeChange } from '../../../../protocol/schemas/data/preview.ts';

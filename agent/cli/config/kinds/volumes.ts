@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { type Volume, VolumeChange, VolumeRequest } from '../../../../protocol/schemas/storage/volume.ts';
-import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
+import { failoverDelaysMs } from '../../../../protocol/storage/standby-age.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
 import { defineKind, type Kind, type Live, refuseChange, type Update } from '../kind.ts';
 import { isOwnPart, type Mesh } from '../mesh.ts';

@@ -1,8 +1,8 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import { imagesOf } from '../../../../protocol/extra-containers.ts';
-import { parseResolvedImage, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { parseResolvedImage, upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import type { BackupRecord, LeftOut } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { ManifestRecord } from '../../../../protocol/schemas/images/image.ts';
+import { imagesOf } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { manifestRecords } from '../../../images/registry/records.ts';
 import {

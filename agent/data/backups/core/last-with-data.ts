@@ -32,7 +32,8 @@ function lossBetween(earlier: DataPoint, later: DataPoint): DataLoss | undefined
  */
 export function lastWithData<T extends DataPoint>(points: readonly T[]): ReadonlyMap<T, DataLoss> {
   const losses = points.flatMap((point, index) => {
-    const [next, newest] = [points[index + 1], points.at(-1)];
+    const next = points[index + 1];
+    const newest = points.at(-1);
     const loss = next && newest && lossBetween(point, newest) && lossBetween(point, next);
     return loss ? [[point, loss] as const] : [];
   });

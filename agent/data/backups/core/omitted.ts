@@ -1,7 +1,7 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { BackupRecord, Omitted } from '../../../../protocol/schemas/data/backups/backup.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { inventoryOf } from '../../../stacks/deploys/core/inventory.ts';
 import { deployedVersions } from '../../../stacks/deploys/core/stack-data.ts';

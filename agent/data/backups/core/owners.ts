@@ -12,7 +12,8 @@ export function backupOwnerOf(view: CatalogView, stack: string): BackupOrigin['o
 
 /** Returns what a backup records about its stack. */
 export function backupOriginOf(view: CatalogView, stack: string): BackupOrigin {
-  const [owner, stackCreatedAt] = [backupOwnerOf(view, stack), stackAt(view, stack)?.createdAt];
+  const owner = backupOwnerOf(view, stack);
+  const stackCreatedAt = stackAt(view, stack)?.createdAt;
   return { stack, ...(owner && { owner }), ...(stackCreatedAt && { stackCreatedAt }) };
 }
 

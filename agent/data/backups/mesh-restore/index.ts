@@ -40,7 +40,8 @@ const resumeCommand = defineCommand('restore.resume', {
   stewardKey: () => restoreRecord.key(),
   references: () => [],
   decide(_command, view, context) {
-    const [key, pause] = [outsidePauseRecord.key(), outsidePauseOf(view)];
+    const key = outsidePauseRecord.key();
+    const pause = outsidePauseOf(view);
     if (pause === undefined) return refuse('conflict', msg('offsite-restore.not-paused'));
     return accept({}, { key, value: { ...pause, resumedAt: timestamp(context) } });
   },

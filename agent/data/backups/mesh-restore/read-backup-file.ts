@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { IN_MESH, type StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { SecretCipher } from '../../../foundation/catalog/secret-cipher.ts';
 import { type Archive, counted } from '../../../foundation/lib/archive-file.ts';
@@ -31,7 +31,8 @@ export async function readBackupFile(open: () => Archive, signal: AbortSignal): 
 async function restore(saved: Omit<SavedMesh, 'restore'>, file: Archive, host: FreshHost, signal: AbortSignal) {
   const { member, store, kinds, onProgress = () => {} } = host;
   const { mesh, stacks } = saved;
-  const [cipher, volumes] = [cipherOf(saved), stacks.flatMap((each) => each.volumes)];
+  const cipher = cipherOf(saved);
+  const volumes = stacks.flatMap((each) => each.volumes);
   const stored = new Map<StoredData | undefined, Awaited<ReturnType<typeof storeArchive>>>();
   await using reader = new ByteReader(counted(file, onProgress));
   for await (const part of (await readDownload(reader, 'mesh')).parts) {

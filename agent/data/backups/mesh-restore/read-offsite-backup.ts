@@ -112,7 +112,8 @@ async function storeImages(
   bundles: readonly BlobBundle[],
   { store, onProgress }: FreshHost,
 ) {
-  const [blobs, notes] = [new Set<string>(), [] as Message[]];
+  const blobs = new Set<string>();
+  const notes = [] as Message[];
   let bytes = 0;
   for (const bundle of new Map(bundles.map((each) => [each.snapshotId, each])).values()) {
     try {

@@ -1,8 +1,7 @@
-import { endedOf } from '../../../../protocol/ended-replicas.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { needsWorker } from '../../../../protocol/foundation/worker-labels.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import {
   offsiteRestoreLimits,
   type RestoreReport,
@@ -10,8 +9,9 @@ import {
 } from '../../../../protocol/schemas/data/backups/mesh-restore.ts';
 import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
-import { isAsleep } from '../../../../protocol/sleep.ts';
-import { needsWorker } from '../../../../protocol/worker-labels.ts';
+import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
+import { endedOf } from '../../../../protocol/workloads/ended-replicas.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { readCluster } from '../../../foundation/hosts/core/clusters.ts';
 import { match } from '../../../foundation/hosts/core/constraints.ts';

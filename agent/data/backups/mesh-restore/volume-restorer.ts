@@ -4,7 +4,7 @@ import { isRestore } from '../../../../protocol/schemas/data/backups/restore-ope
 import type { RestoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { ActiveCopy, VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
-import { isAsleep } from '../../../../protocol/sleep.ts';
+import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
 import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
@@ -185,7 +185,8 @@ export class VolumeRestorer {
 
   async #start(stack: string, step: Extract<Step, { hostId: HostId }>, signal: AbortSignal): Promise<void> {
     const { runner, records } = this.#deps;
-    const [{ hostId }, context] = [step, { actor: ACTOR, signal }];
+    const { hostId } = step;
+    const context = { actor: ACTOR, signal };
     if (step.kind === 'move')
       return void (await runner.run({ kind: 'volume.move', stack, volume: step.volume, toHostId: hostId }, context));
     const volumes = step.pending.map(({ volume, data, id: replaces }) => ({

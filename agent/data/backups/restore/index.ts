@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { operationName } from '../../../../protocol/foundation/operation-messages.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { operationName } from '../../../../protocol/operation-messages.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { RestoreRecord } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
@@ -51,7 +51,8 @@ const commands = [
     stewardKey: () => DRILLS_STEWARD_KEY,
     references: ({ stack }) => [stackRecords.key(stack)],
     decide({ kind: _, stack, ...input }, view, context) {
-      const [title, locks] = [msg('operation-kinds.table-restore', { stack }), [tableOperation.kind]];
+      const title = msg('operation-kinds.table-restore', { stack });
+      const locks = [tableOperation.kind];
       return tableOperation.start({ stack, subject: { type: 'stack' }, title, locks, input }, view, context);
     },
     event: ({ stack, table }) => ({ kind: 'backup.restore', message: msg('tables.event', { stack, table }), stack }),

@@ -1,11 +1,11 @@
 import { noticeOf } from '../../../../protocol/compose/notices.ts';
 import { EMPTY_SOURCE } from '../../../../protocol/compose/source/stack-source.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackRisk } from '../../../../protocol/schemas/stacks/stack-review.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { PinnedDocument } from '../../../stacks/deploys/core/change-set.ts';
 import { isAdopted } from '../../../stacks/deploys/core/database-parts.ts';

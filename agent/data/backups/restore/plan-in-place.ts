@@ -1,12 +1,12 @@
 import { notice, noticeOf } from '../../../../protocol/compose/notices.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { RestorePlan, RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { CatalogView, Refused } from '../../../foundation/catalog/core/verdict.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
@@ -106,13 +106,11 @@ export class InPlacePlanner {
   }
 
   async plan(): Promise<PlannedRestore> {
-    const [deps, saved, draft, stack, definition] = [
-      this.#deps,
-      this.#saved,
-      this.#draft,
-      this.#stack,
-      this.#definition,
-    ];
+    const deps = this.#deps;
+    const saved = this.#saved;
+    const draft = this.#draft;
+    const stack = this.#stack;
+    const definition = this.#definition;
     const { records, platform } = deps;
     const { into, host, healthyDeadlineMs } = this.#request;
     this.#databases = await Promise.all(this.#databases.map((each) => withPinnedImage(platform, each, this.#context)));
@@ -235,8 +233,12 @@ export class InPlacePlanner {
 
   /** Drafts the switch, and all that comes before the deploy of the source. */
   #draftChanges(targets: readonly RestoreTarget[], placed: readonly RestoreTarget[]) {
-    const [deps, draft, stack, definition] = [this.#deps, this.#draft, this.#stack, this.#definition];
-    const [{ records }, { records: old }] = [deps, this.#saved];
+    const deps = this.#deps;
+    const draft = this.#draft;
+    const stack = this.#stack;
+    const definition = this.#definition;
+    const { records } = deps;
+    const { records: old } = this.#saved;
     const context = localContext(deps, this.#context.actor);
     const apply = (commands: readonly Command[]) => commands.filter((command) => draft.apply(command));
     for (const each of new Set([stack, ...targets.map((target) => target.stack)]))
@@ -289,7 +291,10 @@ export class InPlacePlanner {
 
   /** Returns the commands for the secrets, variables, networks and volumes that the restored apps need. */
   #objects(targets: readonly RestoreTarget[], deploys: readonly Recreation[]): Command[] {
-    const [deps, draft, stack, definition] = [this.#deps, this.#draft, this.#stack, this.#definition];
+    const deps = this.#deps;
+    const draft = this.#draft;
+    const stack = this.#stack;
+    const definition = this.#definition;
     const { records: old, backup } = this.#saved;
     if (old === undefined || this.#request.into) return [];
     const isOfDatabase = (name: string) => [old, deps.records].some((view) => databaseOf(view, stack, 'secret', name));
@@ -327,7 +332,9 @@ export class InPlacePlanner {
 
   /** Returns the commands that need the apps: their deployments in further clusters, their routes, and the schedules. */
   #settings(): Command[] {
-    const [{ records }, { records: old, backup }, stack] = [this.#deps, this.#saved, this.#stack];
+    const { records } = this.#deps;
+    const { records: old, backup } = this.#saved;
+    const stack = this.#stack;
     if (old === undefined || this.#definition === undefined) return [];
     const { document, others } = this.#definition;
     const declared = document.apps.map(({ name }) => name);
@@ -343,7 +350,8 @@ export class InPlacePlanner {
 
   /** A restore of data stops only the apps that mount it, and those that get another connection string. */
   #stoppedApps(targets: readonly RestoreTarget[], { undeployed }: RestoreChanges) {
-    const [{ records }, stack] = [this.#deps, this.#stack];
+    const { records } = this.#deps;
+    const stack = this.#stack;
     const all =
       this.#definition || isInBin(records, stack)
         ? records.list(appRecords.prefix(stack)).map(({ value }) => value)

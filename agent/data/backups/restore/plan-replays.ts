@@ -49,7 +49,8 @@ async function planReplay(
   { at: wanted, place }: RestoreRequest,
   signal: AbortSignal,
 ): Promise<[RestoredVolume, StackNotice?]> {
-  const [{ records, wal }, { backup, records: old }] = [deps, saved];
+  const { records, wal } = deps;
+  const { backup, records: old } = saved;
   const at = wanted ?? 'latest';
   if (old === undefined || volume.database?.engine !== 'postgres') return [volume];
   const id = { stack: volume.stack, name: volume.database.name };

@@ -1,11 +1,11 @@
 import { notice } from '../../../../protocol/compose/notices.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Message } from '../../../../protocol/messages/template.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { RestorePlan, RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { checkAccepted, invalid, isError } from '../../../stacks/deploys/stack-planner.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';

@@ -1,12 +1,12 @@
 import { notice } from '../../../../protocol/compose/notices.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { imagesOf } from '../../../../protocol/extra-containers.ts';
-import { parseResolvedImage, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { parseResolvedImage, upstreamOf } from '../../../../protocol/images/image-reference.ts';
+import { parseCachedName } from '../../../../protocol/images/upstream-cache.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
-import { parseCachedName } from '../../../../protocol/upstream-cache.ts';
+import { imagesOf } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { actingIn, mayPull } from '../../../images/registry/core/image-access.ts';
 import { deployedVersions } from '../../../stacks/deploys/core/stack-data.ts';

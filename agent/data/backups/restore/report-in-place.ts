@@ -1,10 +1,10 @@
 import { noticeOf } from '../../../../protocol/compose/notices.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Message } from '../../../../protocol/messages/template.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { currentDeployOf } from '../../../stacks/deploys/core/history.ts';
@@ -102,7 +102,8 @@ export function reportDefinition(
     .filter(({ name, mode }) => mode === 'job' && !declared.includes(name) && !readApp(view, stack, name))
     .map(({ name }) => name);
   warn(draft, jobs, (names) => msg('restores.jobs-left-out', { names }));
-  const [was, is] = [readStack(old, stack), readStack(view, stack)];
+  const was = readStack(old, stack);
+  const is = readStack(view, stack);
   // Its limits were in its record.
   if ((was?.fork?.limits.length || was?.preview) && !(is?.fork ?? is?.preview))
     draft.report('error', msg('restores.was-copy', { stack }));

@@ -1,12 +1,12 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { RestorePlan, RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import type { OperationsPlatform } from '../../../foundation/operations/api.ts';

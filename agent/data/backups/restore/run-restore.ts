@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { backupIdOf, type HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { RestoreInput } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { sendToAllHosts } from '../../../foundation/hosts/send-to-all-hosts.ts';
 import { findStep } from '../../../foundation/operations/core/steps.ts';
@@ -79,7 +79,9 @@ class Restore {
   }
 
   async run(): Promise<void> {
-    const [deps, op, changes] = [this.#deps, this.#op, this.#changes];
+    const deps = this.#deps;
+    const op = this.#op;
+    const changes = this.#changes;
     const { inPlace } = op.input;
     const undo = inPlace?.undo;
     op.atEnd((record) => this.#finish(record));
@@ -191,7 +193,8 @@ class Restore {
   }
 
   async #switch(step: StepScope, copyIds: readonly string[]): Promise<void> {
-    const [deps, { stack, input }] = [this.#deps, this.#op];
+    const deps = this.#deps;
+    const { stack, input } = this.#op;
     const { records } = deps;
     const filled = () =>
       input.volumes.flatMap((target) => {
@@ -238,7 +241,8 @@ class Restore {
 
   /** Says which data the volumes have now, and how to undo that. */
   #finish({ id, problem, steps, createdAt }: SequentialRecord): Write[] {
-    const [op, { records }] = [this.#op, this.#deps];
+    const op = this.#op;
+    const { records } = this.#deps;
     const { volumes, inPlace } = op.input;
     const hasSwitched = findStep(steps, 'switch-volumes')?.state === 'done';
     if (problem !== undefined) op.note(hasSwitched ? msg('restores.switched') : msg('restores.unchanged'));

@@ -78,7 +78,8 @@ function describeSchedule(deps: SchedulesDeps, stack: string | undefined): Backu
   const { hostPaths = [] } = scheduleOf(records);
   const hostsOf = (name: string, app: string) => view.containersOf(name, app).map(({ hostId }) => view.nameOf(hostId));
   const stacks = stack ? [stack] : records.list(stackRecords.prefix()).map(({ value }) => value.name);
-  const [nextMs, drillMs] = [nextBackupMs(records, stack), stack ? nextDrillMs(records, stack) : Infinity];
+  const nextMs = nextBackupMs(records, stack);
+  const drillMs = stack ? nextDrillMs(records, stack) : Infinity;
   return {
     ...scheduleOf(records, stack),
     ...(stack && { stack }),

@@ -13,7 +13,8 @@ import type { SchedulesDeps } from './deps.ts';
 
 /** Says what the backups of a stack or of the mesh do not protect against. */
 export function risksOf(deps: SchedulesDeps, stack: string | undefined): Message[] {
-  const [own, ofMesh] = [scheduleOf(deps.records, stack), scheduleOf(deps.records)];
+  const own = scheduleOf(deps.records, stack);
+  const ofMesh = scheduleOf(deps.records);
   const hasTarget = [own, ofMesh].some(({ isEnabled, places }) => isEnabled && places.some(isOffSite));
   const hosts = stack === undefined ? fullMembersOf(deps.records) : allowedHostsOf(deps.records, stack);
   return own.isEnabled && !hasTarget && hosts.length < 2 ? [msg('schedules.one-host')] : [];

@@ -84,7 +84,8 @@ class ScheduleRun {
   }
 
   async reconcile(): Promise<Result> {
-    const [{ records, clock }, stack] = [this.#deps, this.#stack];
+    const { records, clock } = this.#deps;
+    const stack = this.#stack;
     if (stack !== undefined) await this.#write(() => lifetimeWrites(records, stack, clock.nowMs()));
     await this.#recordResult();
     await this.#write(() =>
@@ -95,7 +96,8 @@ class ScheduleRun {
   }
 
   async #recordResult(): Promise<void> {
-    const [{ records, clock }, stack] = [this.#deps, this.#stack];
+    const { records, clock } = this.#deps;
+    const stack = this.#stack;
     const { operationId } = stateOf(records, stack);
     if (operationId === undefined) return;
     const { state: result, problem } = readOperation(records, operationId) ?? {};
@@ -115,8 +117,10 @@ class ScheduleRun {
 
   /** Returns when to look again. */
   async #startDue(): Promise<number> {
-    const [{ records, clock }, stack] = [this.#deps, this.#stack];
-    const [dueMs, nowMs] = [nextBackupMs(records, stack), clock.nowMs()];
+    const { records, clock } = this.#deps;
+    const stack = this.#stack;
+    const dueMs = nextBackupMs(records, stack);
+    const nowMs = clock.nowMs();
     if (dueMs > nowMs) return dueMs;
     const { places, only, isDefault } = scheduleOf(records, stack);
     const startedAt = timestamp({ nowMs });
@@ -141,7 +145,8 @@ class ScheduleRun {
    * may have raised the retention numbers through that member.
    */
   async #deleteExpired(): Promise<number> {
-    const [{ records, clock, meshId }, stack] = [this.#deps, this.#stack];
+    const { records, clock, meshId } = this.#deps;
+    const stack = this.#stack;
     let nextMs = Infinity;
     if (stack !== undefined && isStackStopped(records, stack)) return nextMs;
     const isDue = (atMs: number) => atMs <= clock.nowMs();

@@ -81,7 +81,8 @@ export function serveCopyTasks(deps: BackupsDeps): void {
   const running = new Map<string, AbortController>();
 
   hostTasks.serve(copyVolumesTask, async (input, { operationId, signal, progress }) => {
-    const [key, abort] = [`${operationId} ${input.hostId}`, new AbortController()];
+    const key = `${operationId} ${input.hostId}`;
+    const abort = new AbortController();
     // A steward gives a host one task at a time. An earlier one is that of a former steward, and its result is unused.
     running.get(key)?.abort(new ShoalError('cancelled', msg('apps.cancelled')));
     running.set(key, abort);

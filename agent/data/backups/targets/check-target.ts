@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { PASSPHRASE_LENGTH_MIN } from '../../../../protocol/backup-file.ts';
+import { PASSPHRASE_LENGTH_MIN } from '../../../../protocol/data/backup-file.ts';
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import {

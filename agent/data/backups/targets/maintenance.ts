@@ -129,7 +129,8 @@ export function scheduleMaintenance(deps: BackupsDeps): void {
     async reconcile(target, signal) {
       const record = records.get(targetRecords.key({ name: target }));
       if (record === undefined || operationOnTarget(records, target) !== undefined) return;
-      const [state, nowMs] = [targetStateOf(records, target), clock.nowMs()];
+      const state = targetStateOf(records, target);
+      const nowMs = clock.nowMs();
       const isInUse =
         schedulesUsing(records, target) && backupsIn(records, target).some((each) => each.meshId === meshId);
       const hasGarbage =

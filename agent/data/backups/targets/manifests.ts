@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { Compile } from 'typebox/compile';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Repository } from '../../../../protocol/schemas/data/backup-target.ts';
 import { BackupManifest } from '../../../../protocol/schemas/data/backups/manifest.ts';

@@ -1,7 +1,7 @@
 import { Clean } from 'typebox/value';
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import { projectOfStack } from '../../../foundation/catalog/core/stack-id.ts';
 import { valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';

@@ -1,6 +1,6 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { BackupRecord, MeshBackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import { BackupManifest } from '../../../../protocol/schemas/data/backups/manifest.ts';

@@ -1,11 +1,11 @@
 import { hash } from 'node:crypto';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { extrasOf, pinnedImageOf } from '../../../../protocol/extra-containers.ts';
 import { backupIdOf } from '../../../../protocol/ids.ts';
-import { parseImageReference, parseResolvedImage, resolvedImage } from '../../../../protocol/image-reference.ts';
+import { parseImageReference, parseResolvedImage, resolvedImage } from '../../../../protocol/images/image-reference.ts';
+import { parseCachedName } from '../../../../protocol/images/upstream-cache.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
-import { parseCachedName } from '../../../../protocol/upstream-cache.ts';
+import { extrasOf, pinnedImageOf } from '../../../../protocol/workloads/extra-containers.ts';
 import { EMPTY_VIEW, overlay } from '../../../foundation/catalog/core/overlay.ts';
 import { projectOfStack, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';

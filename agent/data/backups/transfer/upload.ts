@@ -1,6 +1,6 @@
 import { Compile } from 'typebox/compile';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import { errors, ShoalError } from '../../../../protocol/errors.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { backupIdOf } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { BackedUpVolume, BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';

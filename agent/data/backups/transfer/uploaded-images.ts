@@ -1,6 +1,6 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { namespaceOf } from '../../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../../protocol/images/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { projectOfStack } from '../../../foundation/catalog/core/stack-id.ts';

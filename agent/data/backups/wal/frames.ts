@@ -1,5 +1,5 @@
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { damaged, frameOf, readFrame } from '../archive.ts';
 
 /** Small enough that compressing it blocks the event loop for only a few milliseconds. */

@@ -45,7 +45,8 @@ function* findArchiveProblems({ records, view }: CheckedState): Generator<Findin
         message: msg(code, { database }),
         evidence: fromDetail(failure),
       };
-    const [gap, last] = [chains.findLast(({ isAfterGap }) => isAfterGap), chains.at(-1)];
+    const gap = chains.findLast(({ isAfterGap }) => isAfterGap);
+    const last = chains.at(-1);
     if (gap && last?.source && last.end.completeMs - chainStartMsOf(gap.id) < GAP_SHOWN_MS)
       yield { kind: 'archive.gap', stack, app, message: msg('wal.gap', { database, at: timeTextOf(gap.sinceMs) }) };
   }
@@ -67,7 +68,8 @@ export function createWalModule(base: WalModuleDeps) {
     problemCheck: findArchiveProblems,
     recovery(database) {
       if (database.engine !== 'postgres') return {};
-      const [off, isOngoing] = [whyNotArchived(records, database), isChainOngoing(deps, database)];
+      const off = whyNotArchived(records, database);
+      const isOngoing = isChainOngoing(deps, database);
       const backups = finishedBackups(records, database.stack).filter((each) => hasSameOwner(records, each));
       const ranges = restorableRangesOf(basedChainsOf(walArchiveOf(records, database), backups, isOngoing), isOngoing);
       return { recovery: { ranges, ...(off && { off: toDetail(off) }) } };

@@ -69,7 +69,8 @@ export async function openLogReader(session: LogSession, containerId: ContainerI
 
     /** Reads the next part of the log, and returns the chain with it. */
     async extend(chain: WalChain): Promise<{ chain: WalChain; writes: LogWrite[]; isCaughtUp: boolean }> {
-      const [point, { completeMs: afterMs }] = [pointAfter(chain), chain.end];
+      const point = pointAfter(chain);
+      const { completeMs: afterMs } = chain.end;
       if (point.lsn >= flushed.lsn) flushed = await session.flushed();
       const offset = point.lsn % segmentBytes;
       const sizeBytes = Math.min(flushed.lsn - point.lsn, segmentBytes - offset, LOG_WRITE_BYTES_MAX);

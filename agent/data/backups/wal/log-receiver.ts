@@ -155,7 +155,10 @@ export class LogReceiver {
 
   /** Continues the last chain if the server has its history, and otherwise starts a new one. */
   async #resume(reader: WalReader): Promise<LogTail> {
-    const [deps, database, { containerId }, tail] = [this.#deps, this.#database, this.server, this.#tail];
+    const deps = this.#deps;
+    const database = this.#database;
+    const { containerId } = this.server;
+    const tail = this.#tail;
     if (tail && (await reader.compare(tail.chain)) === 'continues') return tail;
     await this.#store();
     const last = walArchiveOf(deps.records, database).chains.at(-1);
@@ -179,7 +182,8 @@ export class LogReceiver {
   }
 
   #isStoreDue(): boolean {
-    const [tail, nowMs] = [this.#tail, this.#deps.clock.monotonicMs()];
+    const tail = this.#tail;
+    const nowMs = this.#deps.clock.monotonicMs();
     if (tail?.chain.source === undefined) return false;
     const isLarge = tail.sizeBytes >= this.#tailBytes() || tail.heldBytes >= this.#keepBytes / 4;
     return isLarge || tail.isStale || nowMs - this.#storedMs >= STORE_MS || nowMs - this.#answeredMs >= SILENT_MS;
@@ -196,7 +200,8 @@ export class LogReceiver {
   }
 
   async #upload(): Promise<void> {
-    const [{ records }, { stack }] = [this.#deps, this.#database];
+    const { records } = this.#deps;
+    const { stack } = this.#database;
     // A prune or a check needs the repository alone.
     const targets = logTargetsOf(records, stack).filter(
       (name) => !outsidePauseOf(records) && !runningMaintenanceOf(records, name),

@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Server } from '../../databases/container-tasks.ts';
@@ -88,7 +88,8 @@ export class LogSession implements Disposable {
 
   /** Makes the server keep its log from an LSN on. It replaces a slot that has exceeded its limit. The next query reports a failure. */
   keepFrom(lsn: number): void {
-    const [slot, to] = [`FROM pg_replication_slots WHERE slot_name = '${WAL_SLOT}'`, `'${lsnTextOf(lsn)}'`];
+    const slot = `FROM pg_replication_slots WHERE slot_name = '${WAL_SLOT}'`;
+    const to = `'${lsnTextOf(lsn)}'`;
     this.#input.write(`DO $$ BEGIN
       PERFORM pg_drop_replication_slot(slot_name) ${slot} AND (restart_lsn IS NULL OR wal_status = 'lost');
       PERFORM pg_create_physical_replication_slot('${WAL_SLOT}', true) WHERE NOT EXISTS (SELECT ${slot});

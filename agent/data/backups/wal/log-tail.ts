@@ -67,7 +67,8 @@ export class LogTail {
 
   /** Stores the tail in the mesh, and records how far the chain reaches. Only one call may run at a time. */
   async store(signal: AbortSignal): Promise<void> {
-    const [{ records, steward }, { chain, stored, sizeBytes }] = [this.#deps, this];
+    const { records, steward } = this.#deps;
+    const { chain, stored, sizeBytes } = this;
     if (chain === stored || chain.source === undefined || this.isStale) return;
     const entries = [...this.#entries];
     const hasNews = chain.id !== stored?.id || chain.end.position !== stored.end.position;
@@ -121,7 +122,9 @@ export class LogTail {
 
   /** Stores the last entries as one piece. */
   async #putEntries(place: string, entries: readonly Entry[], signal: AbortSignal): Promise<WalPiece | undefined> {
-    const [{ stack, name: database }, { id: chain, end: to }, [first]] = [this.#id, this.chain, entries];
+    const { stack, name: database } = this.#id;
+    const { id: chain, end: to } = this.chain;
+    const [first] = entries;
     if (first === undefined) return undefined;
     const piece = { ...backupOriginOf(this.#deps.records, stack), database, chain, from: first.from, to };
     return {

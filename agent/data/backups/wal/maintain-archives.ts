@@ -117,7 +117,9 @@ export function maintainArchives(deps: WalDeps): void {
 
   /** Returns when to look again. */
   async function deleteStrays(key: string): Promise<number> {
-    const [id, nowMs, before] = [databaseOfKey(key), clock.monotonicMs(), straySinceMs.get(key)];
+    const id = databaseOfKey(key);
+    const nowMs = clock.monotonicMs();
+    const before = straySinceMs.get(key);
     const pieces = outsidePauseOf(records) ? [] : strayPiecesOf(records, id);
     const sinceOf = ({ chain }: WalPiece) => before?.get(chain) ?? nowMs;
     straySinceMs.set(key, new Map(pieces.map((piece) => [piece.chain, sinceOf(piece)])));
@@ -140,7 +142,8 @@ export function maintainArchives(deps: WalDeps): void {
     const database = readDatabase(records, stack, name);
     const isOff = database === undefined || whyNotArchived(records, database) !== undefined;
     await steward.change(stewardKeyOf(stack), () => {
-      const [before, { chains }] = [walArchiveOf(records, id), plan()];
+      const before = walArchiveOf(records, id);
+      const { chains } = plan();
       const after = isOff
         ? { ...before, chains: chains.map(({ source: _, ...chain }) => chain), failures: [] }
         : { ...before, chains };

@@ -1,9 +1,9 @@
 import Type from 'typebox';
-import { staleReason } from '../../../../protocol/container-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { defaultBackups } from '../../../../protocol/schemas/data/backups/default-backups.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import { staleReason } from '../../../../protocol/workloads/container-status.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import { resourceRecords } from '../../../foundation/catalog/core/resource-records.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
@@ -138,7 +138,8 @@ export function receiveLogs(deps: WalDeps, stopped: AbortSignal): void {
     // The other side of a partition may give the database another history.
     const isMine = archiverOf(deps, id) === deps.hostId && 2 * view.aliveIds().length >= view.memberIds().length;
     const isOn = database?.engine === 'postgres' && whyNotArchived(records, database) === undefined;
-    const [ready, running] = [readyContainerOf(deps, id), receivers.get(key)];
+    const ready = readyContainerOf(deps, id);
+    const running = receivers.get(key);
     // A server still commits while it is being stopped.
     const container = ready ?? (running && deps.hostsApi.container(running.server.containerId));
     if (

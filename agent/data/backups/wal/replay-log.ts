@@ -1,15 +1,15 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { ulid } from '../../../../protocol/ids.ts';
-import { parseResolvedImage } from '../../../../protocol/image-reference.ts';
+import { parseResolvedImage } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { WalReplay } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { ReplayServer } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { WalPiece } from '../../../../protocol/schemas/data/backups/wal.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { Confinement } from '../../../../protocol/schemas/workloads/confinement.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { HELPER_PREFIX } from '../../../foundation/docker/engine.ts';
 import type { Bytes } from '../../../foundation/mesh/byte-streams.ts';
 import { exchangeBytes, ignore, receiveBytes, sendBytes } from '../../../foundation/mesh/byte-streams.ts';

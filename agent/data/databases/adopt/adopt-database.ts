@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
@@ -38,8 +38,10 @@ export const adoptDatabase = (deps: DatabasesDeps, passwords: ServerPasswords): 
     }),
     async run(op) {
       const { records, secretValues } = deps;
-      const [{ stack }, { database: name, engine, databaseName, from }] = [op, op.input];
-      const [id, secret] = [{ stack, name }, passwordSecretOf(name)];
+      const { stack } = op;
+      const { database: name, engine, databaseName, from } = op.input;
+      const id = { stack, name };
+      const secret = passwordSecretOf(name);
       const database = fullNameOf(id);
       const onApp = { stack, app: name, cluster: from.cluster };
       const waiting = msg('databases.waiting-for-server', { database });

@@ -1,4 +1,4 @@
-import { databaseEngines, dataPathOf, majorVersionOf } from '../../../../protocol/database-engines.ts';
+import { databaseEngines, dataPathOf, majorVersionOf } from '../../../../protocol/data/database-engines.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
@@ -107,7 +107,8 @@ function whyNotReplicas(spec: VersionSpec, record: DatabaseRecord): Message | un
 export function reviewLimits(view: CatalogView, command: CommandOf<'app.deploy'>): Message[] {
   const record = readDatabase(view, command.stack, command.app);
   if (record?.ha === undefined) return [];
-  const [before, after] = [deployedVersionOf(view, record)?.version.spec, specOfCommand(command, view)];
+  const before = deployedVersionOf(view, record)?.version.spec;
+  const after = specOfCommand(command, view);
   const settings = before && after ? loweredLimitsOf(before, after) : [];
   return settings.length > 0 ? [msg('ha.limits-stay', { settings, database: fullNameOf(record) })] : [];
 }

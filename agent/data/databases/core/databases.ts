@@ -1,10 +1,10 @@
 import Type from 'typebox';
-import { compareMajorVersions, databaseEngines, majorVersionOf } from '../../../../protocol/database-engines.ts';
+import { compareMajorVersions, databaseEngines, majorVersionOf } from '../../../../protocol/data/database-engines.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { type DatabaseEngine, DatabaseName, type DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import { VolumeName } from '../../../../protocol/schemas/foundation/common.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import {
   accept,
   type CatalogView,

@@ -1,4 +1,4 @@
-import { dataPathOf, majorVersionOf } from '../../../../protocol/database-engines.ts';
+import { dataPathOf, majorVersionOf } from '../../../../protocol/data/database-engines.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { Recreation } from '../../../stacks/deploys/core/plan-apps.ts';
 import { withData } from './specs.ts';

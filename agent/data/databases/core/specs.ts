@@ -1,4 +1,4 @@
-import { dataPathOf } from '../../../../protocol/database-engines.ts';
+import { dataPathOf } from '../../../../protocol/data/database-engines.ts';
 import type { DatabaseData, DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 

@@ -33,10 +33,12 @@ export async function cancelHaBuild(deps: DatabasesDeps, step: StepScope, { stac
 /** Builds the image of the replicas from the very image that the single server runs. Call it as the whole work of a step. */
 export async function buildHaImage(deps: DatabasesDeps, step: StepScope, id: DatabaseId): Promise<HighAvailability> {
   const { buildContexts } = deps.platform;
-  const [{ stack }, { actor, signal }] = [id, step];
+  const { stack } = id;
+  const { actor, signal } = step;
   const { spec, resolvedImage, platforms } = currentOf(deps, id).version;
   const base = resolvedImage ? `${spec.image.split('@')[0]}@${resolvedImage.split('@')[1]}` : spec.image;
-  const [repository, tag] = [`${projectOfStack(deps.records, stack)}/${id.name}-ha`, step.record.id];
+  const repository = `${projectOfStack(deps.records, stack)}/${id.name}-ha`;
+  const tag = step.record.id;
   const recipe = { type: 'dockerfile', dockerfileInline: dockerfileOf(base) } as const;
   const context = buildContexts.redeem(
     stack,

@@ -1,11 +1,11 @@
-import { staleReason } from '../../../../protocol/container-status.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { parseResolvedImage } from '../../../../protocol/image-reference.ts';
+import { parseResolvedImage } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { DatabaseRecord, HighAvailability } from '../../../../protocol/schemas/data/database.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { staleReason } from '../../../../protocol/workloads/container-status.ts';
 import type { StepScope, Steps } from '../../../foundation/operations/step-scope.ts';
 import { failureOf, NO_TIMEOUT, type StepOptions } from '../../../foundation/operations/steps.ts';
 import { pullImage } from '../../../images/registry/image-tasks.ts';
@@ -47,7 +47,8 @@ const containersOf = ({ hostsApi }: DatabasesDeps, { stack, name }: DatabaseId) 
 
 /** Returns a database with a version of its app: by default the deployed one, or else the latest. @throws ShoalError conflict */
 export function currentOf({ records }: DatabasesDeps, id: DatabaseId, number?: number) {
-  const [record, app] = [readDatabase(records, id.stack, id.name), readApp(records, id.stack, id.name)];
+  const record = readDatabase(records, id.stack, id.name);
+  const app = readApp(records, id.stack, id.name);
   const wanted = number ?? deployedVersionOf(records, id)?.version.number;
   const version = app && (wanted === undefined ? latestVersion(records, app) : readVersion(records, app, wanted));
   if (!record || !version) throw new ShoalError('conflict', msg('databases.not-running', { database: fullNameOf(id) }));
@@ -112,7 +113,8 @@ export async function toReplicated(
 ): Promise<void> {
   const { stack, name } = id;
   const number = await steps.step('create-credentials', async (step) => {
-    const [secret, nowMs] = [haSecretOf(name), deps.clock.nowMs()];
+    const secret = haSecretOf(name);
+    const nowMs = deps.clock.nowMs();
     const names = ['127.0.0.1', ...Array.from({ length: HA_REPLICAS }, (_, replica) => `${replica}.${name}`)];
     const validity = { notBeforeMs: 0, notAfterMs: nowMs + CERTIFICATE_MS };
     const { certPem, keyPem } = await deps.signer.createAuthority(name, validity, names);

@@ -1,9 +1,9 @@
-import { isStillResponding } from '../../../../protocol/container-status.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { isStillResponding } from '../../../../protocol/workloads/container-status.ts';
 import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
 import type { CheckedState, Finding } from '../../../foundation/hosts/extension-points.ts';
 import { causeAmong } from '../../../foundation/hosts/problems.ts';
@@ -68,7 +68,8 @@ async function replaceThird(deps: DatabasesDeps, record: DatabaseRecord, signal:
   const needed = [holderOf(containers, 'primary')?.replica, holderOf(containers, 'sync')?.replica];
   const [third, another] = replicaVolumesOf(record).filter((_, replica) => !needed.includes(replica));
   if (!third || another || Object.values(third).some((name) => runningOperationOf(records, { stack, name }))) return;
-  const [data, etcd] = [currentCopy(records, stack, third.data), currentCopy(records, stack, third.etcd)];
+  const data = currentCopy(records, stack, third.data);
+  const etcd = currentCopy(records, stack, third.etcd);
   if (data === undefined || etcd === undefined) return;
   const reset = (volume: string, toHostId: HostId) =>
     runner.run({ kind: 'volume.reset', stack, volume, toHostId }, { actor: { id: 'shoal', role: 'admin' }, signal });
@@ -87,7 +88,8 @@ export function* findReplicaProblems(deps: DatabasesDeps, state: CheckedState): 
   const { records, view } = state;
   for (const record of haDatabasesOf(records)) {
     if (!shouldServe(deps, record)) continue;
-    const [app, database] = [{ stack: record.stack, app: record.name }, fullNameOf(record)];
+    const app = { stack: record.stack, app: record.name };
+    const database = fullNameOf(record);
     // A replica outlives the agent of its host.
     const isUp = (hostId: HostId) => [undefined, 'agent-down'].includes(view.faultOf(hostId));
     const serving = deps.hostsApi

@@ -1,5 +1,5 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isAsleep } from '../../../../protocol/sleep.ts';
+import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';

@@ -22,7 +22,8 @@ export const rotatePassword = (deps: DatabasesDeps, passwords: ServerPasswords):
     retry: ({ stack = '', input: { database } }) => ({ kind: 'database.rotate', stack, database }),
     async run(op) {
       const { records, secretValues } = deps;
-      const [{ stack }, name] = [op, op.input.database];
+      const { stack } = op;
+      const name = op.input.database;
       const database = fullNameOf({ stack, name });
       const what = msg('databases.waiting-for-server', { database });
       const apply = (step: StepScope) =>

@@ -59,7 +59,9 @@ export class ServerPasswords {
    */
   apply(key: string, isForced = false): Promise<boolean> {
     return this.#queue.run(key, async () => {
-      const [deps, record, before] = [this.#deps, this.#recordOf(key), this.#applied.get(key)];
+      const deps = this.#deps;
+      const record = this.#recordOf(key);
+      const before = this.#applied.get(key);
       this.#applied.delete(key);
       const server = record && serverOf(deps, record, { id: 'shoal', role: 'admin' });
       if (record === undefined || server === undefined) return false;

@@ -1,9 +1,9 @@
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
@@ -68,14 +68,16 @@ export function draftDatabases(
   links: readonly CopiedLink[],
   reader: DatabaseReader,
 ) {
-  const [objects, starts]: [Command[], Command[]] = [[], []];
+  const objects: Command[] = [];
+  const starts: Command[] = [];
   /** By the full name of the source's volume. */
   const copies = new Map<string, { readonly volume: string; readonly drafted: DraftedApp }>();
   for (const {
     database: { stack, name },
     source: id,
   } of new Map(pairs.map((pair) => [pair.database.name, pair])).values()) {
-    const [source, deployed] = [readDatabase(reader.records, id.stack, id.name), reader.servers.get(fullNameOf(id))];
+    const source = readDatabase(reader.records, id.stack, id.name);
+    const deployed = reader.servers.get(fullNameOf(id));
     if (source === undefined || deployed === undefined) {
       draft.report('error', msg('links.database-removed', { database: fullNameOf(id) }));
       continue;

@@ -1,10 +1,10 @@
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { BackupRecord, RestoredVolume } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { RestoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { ForkVolume } from '../../../stacks/deploys/core/fork-changes.ts';
 import { hostPathsOf } from '../../../stacks/deploys/core/fork-document.ts';

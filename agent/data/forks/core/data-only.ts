@@ -1,5 +1,5 @@
 import { EMPTY_SOURCE } from '../../../../protocol/compose/source/stack-source.ts';
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import type { ChangeSet, PinnedDocument, StoredSource } from '../../../stacks/deploys/core/change-set.ts';
 
 /** Lists the volumes that only hold files of the stack's source, because no app can write to them. */

@@ -1,5 +1,5 @@
-import { extrasOf } from '../../../../protocol/extra-containers.ts';
 import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { extrasOf } from '../../../../protocol/workloads/extra-containers.ts';
 import { serverOf } from '../../../stacks/deploys/core/database-servers.ts';
 
 /** Some images of SQL and document servers read these instead of their product's variables. */

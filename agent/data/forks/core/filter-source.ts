@@ -1,10 +1,10 @@
 import { rawEntriesOf } from '../../../../protocol/compose/loader/read-env-files.ts';
 import type { StoredFile } from '../../../../protocol/compose/source/stack-source.ts';
-import { mapExtras } from '../../../../protocol/extra-containers.ts';
-import type { NamedValue } from '../../../../protocol/looks-secret.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { NamedValue } from '../../../../protocol/stacks/looks-secret.ts';
 import { mainSitesOf } from '../../../../protocol/templates/main-sites.ts';
+import { mapExtras } from '../../../../protocol/workloads/extra-containers.ts';
 import type { StoredSource } from '../../../stacks/deploys/core/change-set.ts';
 import { siteLabelOf } from '../../../stacks/deploys/core/preview-names.ts';
 

@@ -1,8 +1,8 @@
-import { FORK_LIMITS, type ForkLimit } from '../../../../protocol/fork-limits.ts';
+import { FORK_LIMITS, type ForkLimit } from '../../../../protocol/data/fork-limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
@@ -41,7 +41,8 @@ import { forkActorIdOf, isBusy } from './leftovers.ts';
 
 /** Takes the backup of a fork's source, and empties the fork. */
 export function forkActorOf(view: CatalogView, stack: string): Actor {
-  const [id, team] = [forkActorIdOf(stack), ownerOf(view, 'stack', stack)];
+  const id = forkActorIdOf(stack);
+  const team = ownerOf(view, 'stack', stack);
   return team === undefined ? { id, role: 'admin' } : { id, role: 'member', teams: [{ team, role: 'developer' }] };
 }
 

@@ -1,4 +1,4 @@
-import { looksSecret, type NamedValue, URL_WITH_PASSWORD } from '../../../../protocol/looks-secret.ts';
+import { looksSecret, type NamedValue, URL_WITH_PASSWORD } from '../../../../protocol/stacks/looks-secret.ts';
 
 export interface SecretRules {
   readonly all: readonly NamedValue[];

@@ -1,10 +1,10 @@
 import { noticeOf } from '../../../../protocol/compose/notices.ts';
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
-import { placeholdersIn } from '../../../../protocol/link-variables.ts';
+import { placeholdersIn } from '../../../../protocol/data/link-variables.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { DatabaseLinkRecord } from '../../../../protocol/schemas/data/database-link.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { appsOf } from '../../../traffic/network/core/database-links.ts';

@@ -84,7 +84,8 @@ export function stateOf(
 function presentPreview(view: CatalogView, record: PreviewsRecord, entry: TrackedPullRequest): Preview {
   const { sent: _, removedCommit: __, problem: ___, copy: _copy, ...fields } = entry;
   const { state, reason } = stateOf(view, record, entry);
-  const [url, expiryMs] = [entry.stack && urlOf(view, entry.stack), expiryOf(record, entry)];
+  const url = entry.stack && urlOf(view, entry.stack);
+  const expiryMs = expiryOf(record, entry);
   return {
     ...fields,
     state,

@@ -54,7 +54,8 @@ export const readPreviews = (view: CatalogView, stack: string): PreviewsRecord =
 
 /** Returns a stack's forge settings. They lapse when its repository moves to another server. */
 export function readForge(view: CatalogView, { stack, settings }: GitStackRecord): ForgeRecord {
-  const [stored, server] = [view.get(forgeRecords.key(stack)), parseGitUrl(settings.url).host];
+  const stored = view.get(forgeRecords.key(stack));
+  const server = parseGitUrl(settings.url).host;
   return stored?.server === server ? stored : { stack, server };
 }
 
@@ -79,7 +80,8 @@ function refreshWrite(view: CatalogView, stack: string): Write {
 }
 
 export function setForge({ kind: _, ...change }: CommandOf<'stack-forge.set'>, view: CatalogView): Verdict {
-  const [key, stack] = [forgeRecords.key(change.stack), readParent(view, change.stack)];
+  const key = forgeRecords.key(change.stack);
+  const stack = readParent(view, change.stack);
   return (
     refuseSecrets(view, change.stack, change.tokenSecret ? [change.tokenSecret] : [], '/tokenSecret') ??
     accept({}, { key, value: withoutNulls<unknown>({ ...(stack && readForge(view, stack)), ...change }) })

@@ -1,5 +1,5 @@
-import type { AllowList } from '../../../../protocol/egress.ts';
 import { type ErrorCode, ShoalError } from '../../../../protocol/errors.ts';
+import type { AllowList } from '../../../../protocol/foundation/egress.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
 import type { ForgeType } from '../../../../protocol/schemas/data/preview.ts';
 import type { CommitStatus, PullRequest } from '../core/pull-request.ts';

@@ -137,7 +137,9 @@ export class HttpForges implements Forges {
     const check = () => (team === undefined ? resolve : resolveForTeam)({ ...serverOf(url), allowList });
     const request = { method, url, headers, body, resolve: check, proxies, unavailable };
     const response = await this.#limiter.run(() => sendJson(request, signal), team);
-    const [{ host }, { status }, pauseMs] = [url, response, pauseOf(response)];
+    const { host } = url;
+    const { status } = response;
+    const pauseMs = pauseOf(response);
     if (pauseMs !== undefined) throw new ForgeError('rate-limited', msg('forges.rate-limited', { host }), pauseMs);
     // GitLab responds with 409 while it stores another status of the same commit.
     if (status >= 500 || status === 409) throw unavailable(`HTTP ${status}`);

@@ -1,12 +1,12 @@
 import Type from 'typebox';
+import { operationName } from '../../../../protocol/foundation/operation-messages.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { operationName } from '../../../../protocol/operation-messages.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { StackInput } from '../../../../protocol/schemas/stacks/stack-operation.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { may, ownerOf } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import { deletedStackAt } from '../../../foundation/catalog/core/deleted-stacks.ts';
@@ -139,7 +139,8 @@ export function startRename(
 
 /** Returns the one batch that renames a stopped stack. The old name no longer counts against its team, but stays closed to others. */
 export function renameWrites(view: CatalogView, stack: string, name: string, nowMs: number): Write[] | Refused {
-  const [record, team] = [readStack(view, stack), ownerOf(view, 'stack', stack)];
+  const record = readStack(view, stack);
+  const team = ownerOf(view, 'stack', stack);
   if (record?.stop?.reason !== 'rename' || ownerOf(view, 'stack', name) !== team)
     return refuse('conflict', msg('stacks.changed', { stack }));
   const routes = renameSubdomains(readRouteTable(view), stack, name);

@@ -1,5 +1,5 @@
-import { extrasOf } from '../../../../protocol/extra-containers.ts';
 import type { AdoptedProject, AdoptedVolume, AdoptionRequest } from '../../../../protocol/schemas/fleet/adoption.ts';
+import { extrasOf } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import type { PinnedDocument } from '../../../stacks/deploys/core/change-set.ts';
 import { copiesOf, currentCopy, labelOf, readVolume, volumeWrite } from '../../../storage/volumes/core/copies.ts';

@@ -1,4 +1,4 @@
-import { shellQuote } from '../../../../protocol/shell-quote.ts';
+import { shellQuote } from '../../../../protocol/foundation/shell-quote.ts';
 
 /** What a new host must know before it can trust a member. None of it is secret. */
 export interface JoinScriptFacts {

@@ -1,9 +1,9 @@
+import { WORKER_LABEL } from '../../../../protocol/foundation/worker-labels.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { PoolRecord } from '../../../../protocol/schemas/fleet/machine-pool.ts';
 import type { Constraint } from '../../../../protocol/schemas/foundation/common.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
-import { WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
 import { defaultReserveBytes } from '../../../workloads/placement/core/capacity.ts';
 import type { HostView } from '../../../workloads/placement/core/filter.ts';
 import { freeCapacity, type HostFreeCapacity } from '../../../workloads/placement/core/free-capacity.ts';

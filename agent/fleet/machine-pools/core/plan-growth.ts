@@ -54,7 +54,8 @@ export function planGrowth(demand: Demand, earlier: readonly Demand[], supplies:
     Array.from({ length: upcoming }, () => emptyMachine(pool)),
   );
   for (const other of earlier) machines.reduce((left, machine) => fill(machine, other, left), other.count);
-  const [created, awaited]: [string[], Set<string>] = [[], new Set()];
+  const created: string[] = [];
+  const awaited = new Set<string>();
   let left = demand.count;
   const use = (machine: Machine): void => {
     const before = left;

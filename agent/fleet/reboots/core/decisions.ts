@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { checkSchedule, nextTick } from '../../../../protocol/schedule.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { type RebootWindow, weekdays } from '../../../../protocol/schemas/fleet/reboot.ts';
+import { checkSchedule, nextTick } from '../../../../protocol/workloads/schedule.ts';
 import type { Refused } from '../../../foundation/catalog/core/verdict.ts';
 import {
   type CatalogView,

@@ -1,10 +1,10 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import type { Message } from '../../../../protocol/messages/template.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import { LISTED_OUTAGES } from '../../../../protocol/schemas/fleet/reboot.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
 import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';

@@ -1,5 +1,5 @@
+import { isOlderVersion } from '../../../../protocol/fleet/is-older-version.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { isOlderVersion } from '../../../../protocol/is-older-version.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type {
   ReleaseArchive,

@@ -196,7 +196,9 @@ export function* fitOf(move: Move, market: Market, isFollowed = false): Generato
   const { workload, count } = move;
   const [companion, ...more] = movingCompanions(workload.requirement, market);
   const offers: Offer[] = [];
-  let [least, most, tried] = [0, 0, 0];
+  let least = 0;
+  let most = 0;
+  let tried = 0;
   for (const host of market.hosts) {
     const slots = hopefulBid(move, host, market)?.slots ?? 0;
     most = Math.min(count, most + slots);

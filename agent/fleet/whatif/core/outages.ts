@@ -1,7 +1,7 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { outranks } from '../../../../protocol/priority.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
+import { outranks } from '../../../../protocol/workloads/priority.ts';
 import { canReplace, DEFAULT_HOST_LOSS } from '../../../foundation/hosts/core/placed-container.ts';
 import { isMinority } from '../../../foundation/mesh/core/membership/isolation.ts';
 import { type Bids, bidOf } from './bids.ts';

@@ -1,7 +1,7 @@
+import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/foundation/private-cluster.ts';
+import { shellQuote } from '../../../../protocol/foundation/shell-quote.ts';
+import { WORKER_LABEL } from '../../../../protocol/foundation/worker-labels.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
-import { shellQuote } from '../../../../protocol/shell-quote.ts';
-import { WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
 import { match } from '../../../foundation/hosts/core/constraints.ts';
 import { isWithin } from '../../../traffic/dns/core/zones.ts';
 import { refuseAsUnsuitable } from '../../../workloads/placement/core/filter.ts';
@@ -45,7 +45,8 @@ export const updateStandby = (volume: string): Remedy => ({ text: msg('whatif.up
 /** The remedy for every name whose DNS records lead to a lost host. */
 export function dnsRemedy({ name: route, suggestedDnsZone }: PublicName): Remedy {
   if (suggestedDnsZone === undefined) return { text: msg('whatif.dns-provider') };
-  const [{ name: zone, isServed }, [name = route]] = [suggestedDnsZone, route.split('/')];
+  const { name: zone, isServed } = suggestedDnsZone;
+  const [name = route] = route.split('/');
   if (isWithin(name, zone)) return { text: msg('whatif.dns-delegate', { zone }), command: `shoal dns set ${zone}` };
   return isServed
     ? { text: msg('whatif.dns-cname', { name, zone }) }

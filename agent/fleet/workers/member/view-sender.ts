@@ -106,7 +106,8 @@ export class ViewSender {
 
   async #deliver({ changed, removed }: ViewDifference): Promise<void> {
     const { session } = this;
-    let [page, length] = [[] as ViewEntry[], 0];
+    let page = [] as ViewEntry[];
+    let length = 0;
     for (const entry of changed) {
       if (length > PAGE_LENGTH) {
         await this.#deps.calls.call(this.#worker, viewCall, { session, changed: page, removed: [], isLast: false });

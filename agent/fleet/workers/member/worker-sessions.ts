@@ -125,7 +125,8 @@ export class WorkerSessions {
   audit(worker: HostId, action: string, what: string): ShoalError {
     const { audit, view, transport } = this.#deps;
     if (view.isHost(worker) && this.#budgetOf(worker).auditEntries.take()) {
-      const [actor, source] = [actorOf(view.nameOf(worker)), transport.nat.sourceOf(worker)];
+      const actor = actorOf(view.nameOf(worker));
+      const source = transport.nat.sourceOf(worker);
       audit.record({
         actor,
         source,
@@ -180,7 +181,8 @@ export class WorkerSessions {
     signal: AbortSignal,
   ) {
     this.#require(worker);
-    const [payload, signature] = [new TextEncoder().encode(sent.payload), Buffer.from(sent.signature, 'base64')];
+    const payload = new TextEncoder().encode(sent.payload);
+    const signature = Buffer.from(sent.signature, 'base64');
     await this.#budgetOf(worker).recordBytes.take(Math.max(payload.length, rates.recordCostBytes), signal);
     if (!(await this.#mesh.publishWorker({ hostId: worker, incarnation, sequence, payload, signature })))
       throw this.audit(worker, 'workerRecord', 'invalid host record');

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { FEATURES } from '../../../../protocol/features.ts';
+import { FEATURES } from '../../../../protocol/foundation/features.ts';
 import { type HostId, ulid } from '../../../../protocol/ids.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import type { HostsServices } from '../../../foundation/hosts/index.ts';
@@ -196,13 +196,12 @@ export class Uplinks {
   }
 
   async #sendRecord(peer: HostId, signal: AbortSignal): Promise<void> {
-    const [session, record] = [this.#sessions.get(peer), this.#mesh.signedRecord];
+    const session = this.#sessions.get(peer);
+    const record = this.#mesh.signedRecord;
     if (!session?.isOpen || record === undefined || record === session.sentRecord) return;
     const { incarnation, sequence } = record;
-    const [payload, signature] = [
-      Buffer.from(record.payload).toString(),
-      Buffer.from(record.signature).toString('base64'),
-    ];
+    const payload = Buffer.from(record.payload).toString();
+    const signature = Buffer.from(record.signature).toString('base64');
     try {
       await this.#deps.calls.call(peer, recordCall, { incarnation, sequence, payload, signature }, { signal });
       session.sentRecord = record;

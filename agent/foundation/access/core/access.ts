@@ -1,7 +1,8 @@
-import { type AccessAction, accessActions } from '../../../../protocol/actions.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { type AccessAction, accessActions } from '../../../../protocol/foundation/actions.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
+import { parseCachedName } from '../../../../protocol/images/upstream-cache.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type {
   OwnedKind,
@@ -10,7 +11,6 @@ import type {
   TeamRecord,
   TeamRole,
 } from '../../../../protocol/schemas/tenancy/team.ts';
-import { parseCachedName } from '../../../../protocol/upstream-cache.ts';
 import { deletedStackAt, wasOwnedBy } from '../../catalog/core/deleted-stacks.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import { stackAt } from '../../catalog/core/stack-id.ts';

@@ -1,7 +1,7 @@
 // The texts that a guest sees. Any other is hidden, so a new field or parameter stays hidden until it is listed here.
 // List names, ids, states and times. Never list what users or their programs write freely: a variable can end up in any of it.
 
-import { optionsWhere } from '../../../../protocol/container-options.ts';
+import { optionsWhere } from '../../../../protocol/workloads/container-options.ts';
 
 const setOf = (...lists: string[]): ReadonlySet<string> => new Set(lists.join(' ').match(/\S+/g));
 

@@ -90,7 +90,8 @@ function changeView({ path, ...sides }: Fields): Fields {
 /** Writes the messages of an object again, from their code and the listed parameters. One without a known code is hidden. */
 function messagesOf(object: Fields): Fields {
   const entries = messageFields.flatMap(([textField, codedField]) => {
-    const [detail, coded] = [object[textField], object[codedField]];
+    const detail = object[textField];
+    const coded = object[codedField];
     if (typeof detail !== 'string') return [];
     const shown = toDetail(
       mapFreeText(fromDetail({ detail, codedDetail: isMessage(coded) ? coded : undefined }), () => HIDDEN),

@@ -1,6 +1,6 @@
-import type { AccessAction } from '../../../../protocol/actions.ts';
-import { actionOf } from '../../../../protocol/actions.ts';
-import type { Restriction } from '../../../../protocol/restriction.ts';
+import type { AccessAction } from '../../../../protocol/foundation/actions.ts';
+import { actionOf } from '../../../../protocol/foundation/actions.ts';
+import type { Restriction } from '../../../../protocol/foundation/restriction.ts';
 import { teamResourceKinds } from '../../../../protocol/schemas/resource-kinds.ts';
 import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 

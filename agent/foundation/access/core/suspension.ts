@@ -1,5 +1,5 @@
-import type { AccessAction } from '../../../../protocol/actions.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import type { AccessAction } from '../../../../protocol/foundation/actions.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { AccessTokenRecord, User } from '../../../../protocol/schemas/foundation/user.ts';
 import type { Actor } from '../../catalog/core/permission.ts';

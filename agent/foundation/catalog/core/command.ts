@@ -1,5 +1,5 @@
 import type { TProperties, TSchema } from 'typebox';
-import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { AccessAction } from '../../../../protocol/foundation/actions.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';

@@ -1,5 +1,5 @@
-import type { AccessAction } from '../../../../protocol/actions.ts';
-import type { Restriction } from '../../../../protocol/restriction.ts';
+import type { AccessAction } from '../../../../protocol/foundation/actions.ts';
+import type { Restriction } from '../../../../protocol/foundation/restriction.ts';
 import type { Role } from '../../../../protocol/schemas/foundation/credential.ts';
 import type { RoleInTeam } from '../../../../protocol/schemas/tenancy/team.ts';
 

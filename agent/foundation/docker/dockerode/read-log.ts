@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { timestampKey } from '../../../../protocol/log-position.ts';
+import { timestampKey } from '../../../../protocol/inspection/log-position.ts';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { LogMessage, LogRange } from '../engine.ts';
 import { LogFrameReader } from './log-frames.ts';
@@ -60,7 +60,8 @@ export async function* readLog(open: OpenLog, asked: LogRange): AsyncGenerator<r
 
 /** Finds how many messages at the end of the log Docker can read. It tries small numbers first, which cost least. */
 async function countReadable(open: OpenLog, newestAt: string | undefined): Promise<number> {
-  let [good, bad] = [0, MESSAGES_MAX + 1];
+  let good = 0;
+  let bad = MESSAGES_MAX + 1;
   while (good + 1 < bad) {
     const tail = Math.min(8 * good + 8, Math.floor((good + bad) / 2));
     if (await (tail <= COUNTED_MAX ? isWhole(open, tail) : isReadable(open, newestAt, tail))) good = tail;

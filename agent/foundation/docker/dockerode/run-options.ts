@@ -6,7 +6,7 @@ import {
   type OptionName,
   type OptionRows,
   optionsWhere,
-} from '../../../../protocol/container-options.ts';
+} from '../../../../protocol/workloads/container-options.ts';
 
 type At<Type, Key> = Key extends keyof Type ? Type[Key] : never;
 type Value<Name extends OptionName> = NonNullable<ContainerOptions[Name]>;

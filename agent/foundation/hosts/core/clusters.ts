@@ -1,6 +1,6 @@
+import { privateSelector } from '../../../../protocol/foundation/private-cluster.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { privateSelector } from '../../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Cluster } from '../../../../protocol/schemas/foundation/cluster.ts';
 import { ownerOf } from '../../access/core/access.ts';

@@ -1,5 +1,5 @@
 import type { FieldError } from '../../../../protocol/errors.ts';
-import { fitsConstraint } from '../../../../protocol/fits-constraint.ts';
+import { fitsConstraint } from '../../../../protocol/foundation/fits-constraint.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Constraint } from '../../../../protocol/schemas/foundation/common.ts';
 

@@ -1,10 +1,10 @@
+import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/foundation/private-cluster.ts';
+import { DETECTED_LABELS } from '../../../../protocol/foundation/worker-labels.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { HostIntent } from '../../../../protocol/schemas/foundation/host.ts';
-import { DETECTED_LABELS } from '../../../../protocol/worker-labels.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { sortedByKey } from '../../lib/core/order.ts';

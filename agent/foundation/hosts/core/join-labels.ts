@@ -1,8 +1,8 @@
+import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/foundation/private-cluster.ts';
+import { DETECTED_LABELS, WORKER_CLUSTER_LABEL } from '../../../../protocol/foundation/worker-labels.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
 import type { Token } from '../../../../protocol/schemas/foundation/join-token.ts';
-import { DETECTED_LABELS, WORKER_CLUSTER_LABEL } from '../../../../protocol/worker-labels.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { type CatalogView, type Refused, refuse, refuseField } from '../../catalog/core/verdict.ts';
 import { sortedByKey } from '../../lib/core/order.ts';

@@ -24,7 +24,8 @@ export interface PathFacts {
  * A relay in the zone of either end is preferred, and pairs are spread over the relays by hash.
  */
 export function pathBetween(view: PathFacts, a: HostId, b: HostId): Path | undefined {
-  const [ofA, ofB] = [view.host(a)?.record?.paths, view.host(b)?.record?.paths];
+  const ofA = view.host(a)?.record?.paths;
+  const ofB = view.host(b)?.record?.paths;
   if (a === b || ofA === undefined || ofB === undefined) return undefined;
   if (ofA.direct.includes(shortIdOf(b)) && ofB.direct.includes(shortIdOf(a))) return { kind: 'direct' };
   const shared = new Set(ofA.relays).intersection(new Set(ofB.relays));

@@ -1,8 +1,12 @@
-import { contains, gatewayOf } from '../../../../protocol/ipv4.ts';
+import { contains, gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { WorkerAssignment } from '../../../../protocol/schemas/foundation/worker.ts';
 import type { StoredSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { expandTemplates, type TemplateHost, templateValuesOf } from '../../../../protocol/swarm-templates.ts';
+import {
+  expandTemplates,
+  type TemplateHost,
+  templateValuesOf,
+} from '../../../../protocol/workloads/swarm-templates.ts';
 
 /** Returns the part of a spec that decides a replica's place in the network. An assignment stores it, so it needs no version. */
 export function assignedNetworkOf(

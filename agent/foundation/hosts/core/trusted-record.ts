@@ -1,9 +1,9 @@
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
+import { WORKER_MEMORY_LABEL } from '../../../../protocol/foundation/worker-labels.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { Capacity, ContainerState, HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
 import { inventoryLimits } from '../../../../protocol/schemas/foundation/host-inventory.ts';
 import type { WorkerAssignment } from '../../../../protocol/schemas/foundation/worker.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
-import { WORKER_MEMORY_LABEL } from '../../../../protocol/worker-labels.ts';
 import { withTrustedNetwork } from './trusted-network.ts';
 
 /** What the catalog says about a worker. */

@@ -1,8 +1,8 @@
+import { isReservedForOther } from '../../../../protocol/foundation/private-cluster.ts';
+import { isUnwantedWorker, WORKER_LABEL } from '../../../../protocol/foundation/worker-labels.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { isReservedForOther } from '../../../../protocol/private-cluster.ts';
 import type { MemberRecord } from '../../../../protocol/schemas/foundation/member.ts';
 import type { PastAssignment } from '../../../../protocol/schemas/foundation/worker.ts';
-import { isUnwantedWorker, WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { stackAt } from '../../catalog/core/stack-id.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';

@@ -37,8 +37,10 @@ export class KeyFailures {
   add(key: string, error: unknown): number {
     const { clock, log, onLasting } = this.#deps;
     const { name: controller, retry = DEFAULT_RETRY } = this.#definition;
-    const [before, nowMs] = [this.#byKey.get(key), clock.monotonicMs()];
-    const [count, sinceMs] = [(before?.count ?? 0) + 1, before?.sinceMs ?? nowMs];
+    const before = this.#byKey.get(key);
+    const nowMs = clock.monotonicMs();
+    const count = (before?.count ?? 0) + 1;
+    const sinceMs = before?.sinceMs ?? nowMs;
     const isBug = before?.isBug === true || !(error instanceof ShoalError);
     const isLasting = nowMs - sinceMs >= LASTING_MS;
     const failure = { controller, key, reason: messageOfError(error), count, sinceMs, isLasting, isBug };

@@ -193,7 +193,8 @@ export class WorkQueue implements Controller {
     const { clock } = this.#deps;
     // Node.js fires a timer of more than 24 days at once.
     const delayMs = Math.min(requestedMs, RESYNC_MS);
-    const [known, dueMs] = [timers.get(name), clock.monotonicMs() + delayMs];
+    const known = timers.get(name);
+    const dueMs = clock.monotonicMs() + delayMs;
     if (this.#phase !== 'started' || !Number.isFinite(requestedMs) || (known !== undefined && known.dueMs <= dueMs))
       return;
     known?.cancel();

@@ -1,4 +1,4 @@
-import { contains } from '../../../../protocol/ipv4.ts';
+import { contains } from '../../../../protocol/foundation/ipv4.ts';
 
 /** RFC 1918, and the range of carrier-grade NAT (RFC 6598). */
 const PRIVATE_RANGES = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10'];

@@ -15,7 +15,8 @@ export class MultiMap<K, V> {
   }
 
   delete(key: K, value: V): void {
-    const [list, index] = [this.get(key), this.get(key).indexOf(value)];
+    const list = this.get(key);
+    const index = this.get(key).indexOf(value);
     if (index < 0) return;
     if (list.length === 1) this.#lists.delete(key);
     else this.#lists.set(key, list.toSpliced(index, 1));

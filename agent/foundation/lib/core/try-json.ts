@@ -33,7 +33,9 @@ export function checkComplexity(text: string, valuesMax: number): void {
 
 /** Checks whether JSON has so many values, or nests them so deeply, that an untrusted sender must not make the agent parse it. */
 export function isTooComplex(text: string, valuesMax = MESSAGE_VALUES_MAX): boolean {
-  let [values, depth, isInString] = [0, 0, false];
+  let values = 0;
+  let depth = 0;
+  let isInString = false;
   for (let at = 0; at < text.length; at++) {
     const character = text[at];
     if (character === '"') isInString = !isInString;

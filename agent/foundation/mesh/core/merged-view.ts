@@ -97,7 +97,8 @@ export class MergedView {
 
   /** Two uplinks may redact one version differently. The `latest` to arrive then wins. */
   #choose(key: string, latest?: ViewEntry): string[] {
-    const [best, held] = [this.#best(key, latest), this.held.get(key)];
+    const best = this.#best(key, latest);
+    const held = this.held.get(key);
     if (best === undefined || (best.stamp === held?.stamp && best.value === held.value)) return [];
     if (isVersioned(key) && best.stamp < (held?.stamp ?? this.#floors.get(key) ?? '')) return [];
     this.held.set(key, best);

@@ -144,7 +144,8 @@ export class LevelStore implements Store {
 
   /** LevelDB never rewrites its lowest level by itself. The second round writes a file that overlaps it, and merges the two. */
   async compact(prefix: string): Promise<void> {
-    const [level, end] = [this.#level, `${prefix}\uffff`];
+    const level = this.#level;
+    const end = `${prefix}\uffff`;
     if (!('compactRange' in level) || typeof level.compactRange !== 'function') return;
     const compactRange = level.compactRange.bind(level);
     for (let round = 0; round < 2; round++) {

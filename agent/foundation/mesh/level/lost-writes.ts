@@ -11,7 +11,8 @@ export const lostWritesMarker = (directory: string): string => join(directory, '
  * write-ahead log, and reports that only once, in its `LOG` file. It does not report a last write that a crash truncated.
  */
 export async function detectLostWrites(directory: string): Promise<boolean> {
-  const [report, marker] = [join(directory, 'LOG'), lostWritesMarker(directory)];
+  const report = join(directory, 'LOG');
+  const marker = lostWritesMarker(directory);
   if (existsSync(marker)) return true;
   if (!/: dropping \d+ bytes; /.test((await readIfPresent(report))?.toString() ?? '')) return false;
   await link(report, marker);

@@ -3,7 +3,8 @@ import { withSend } from './with-send.ts';
 
 /** A frame starts with its version, type, flags, stream and length (https://github.com/hashicorp/yamux/blob/master/spec.md). */
 const HEADER_BYTES = 12;
-const [STREAM_AT, LENGTH_AT] = [4, 8];
+const STREAM_AT = 4;
+const LENGTH_AT = 8;
 /** The first four bytes of a window update without flags. One with flags opens or closes a stream. */
 const PLAIN_UPDATE = 0x00_01_00_00;
 /** A stream's window has at least 256 KiB, so the sender never waits for this much. */

@@ -36,7 +36,8 @@ export class Misfit {
 /** The bounds of a field whose schema has none. A larger number is no valid `Date`. */
 const defaults = { maxLength: 4_096, maxItems: 4_096, maximum: 8.64e15, keyLength: 256 };
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/;
-const [messageShape, timeShape] = [CodedMessage as Shape, Timestamp as Shape];
+const messageShape = CodedMessage as Shape;
+const timeShape = Timestamp as Shape;
 
 /**
  * Builds a new value from the fields that a schema names, each within its bounds. It follows the schema, so it never reads other

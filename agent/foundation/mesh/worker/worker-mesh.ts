@@ -224,9 +224,11 @@ export class WorkerMesh implements LivenessView {
   /** Makes one change at a time, and shows it to the modules only once it is on disk. `change` returns the keys that it has changed. */
   #update(change: () => readonly string[], onStored?: () => void): Promise<void> {
     const done = this.#updated.then(async () => {
-      const [keys, wasIsolated] = [change(), this.isIsolated()];
+      const keys = change();
+      const wasIsolated = this.isIsolated();
       for (const key of keys) {
-        const [entry, stored] = [this.#view.held.get(key), STORE_PREFIX + key];
+        const entry = this.#view.held.get(key);
+        const stored = STORE_PREFIX + key;
         this.#writer.add([
           entry ? { type: 'put', key: stored, value: encodeJson(entry) } : { type: 'del', key: stored },
         ]);

@@ -1,9 +1,9 @@
+import { mostUrgent } from '../../../../protocol/foundation/step-rows.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import type { Detail } from '../../../../protocol/messages/message.ts';
 import { fromDetail, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Operation, OperationDecision } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { ChildOperation, Step } from '../../../../protocol/schemas/foundation/operation-step.ts';
-import { mostUrgent } from '../../../../protocol/step-rows.ts';
 import { isActive } from './steps.ts';
 
 /** How many levels of children are followed. A push has a stack deploy, which has the deploys of its apps. */

@@ -1,7 +1,7 @@
 import { type ErrorCode, isErrorCode, ShoalError } from '../../../../protocol/errors.ts';
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { newId, type OperationId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message } from '../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView, DecideContext, Write } from '../../catalog/core/verdict.ts';

@@ -1,5 +1,5 @@
+import { operationName } from '../../../../protocol/foundation/operation-messages.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { operationName } from '../../../../protocol/operation-messages.ts';
 import { isSequential, type OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView, Refused } from '../../catalog/core/verdict.ts';
 import { refuse } from '../../catalog/core/verdict.ts';

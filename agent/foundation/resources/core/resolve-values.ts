@@ -32,7 +32,8 @@ export function resolveValues(
   before: AnyValues,
   change: AnyValues,
 ): { readonly values: AnyValues; readonly errors: readonly FieldError[] } {
-  const [given, merged] = [withoutNulls(change), withoutNulls({ ...before, ...change })];
+  const given = withoutNulls(change);
+  const merged = withoutNulls({ ...before, ...change });
   const wanted = { ...infer?.(merged), ...merged, ...infer?.(given), ...given };
   const values: Record<string, unknown> = {};
   const errors: FieldError[] = [];

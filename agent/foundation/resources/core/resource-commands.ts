@@ -1,4 +1,4 @@
-import { actionOf } from '../../../../protocol/actions.ts';
+import { actionOf } from '../../../../protocol/foundation/actions.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { AnyValues } from '../../../../protocol/resources/fields.ts';
 import type { ResourceId, ResourceKind, ResourceTypes } from '../../../../protocol/resources/resource.ts';
@@ -62,7 +62,8 @@ export function resourceCommands(kind: ResourceKind, rules: ResourceRules<AnyRec
   const records = resourceRecords(kind);
 
   function accept(id: ResourceId, change: ItemChange<AnyRecord>, view: CatalogView, context: DecideContext): Verdict {
-    const [key, others = []] = [records.key(id), rules.decide?.(change, view, context)];
+    const key = records.key(id);
+    const others = rules.decide?.(change, view, context) ?? [];
     if ('ok' in others) return others;
     const isWritten = change.after !== change.before && !others.some((write) => write.key === key);
     const writes = [...(isWritten ? [{ key, value: change.after }] : []), ...others];

@@ -25,7 +25,8 @@ export const maskCredentials = (text: string): string =>
 export function createMask(values: Iterable<string>): (text: string) => string {
   const byStart = Map.groupBy(new Set([...values].flatMap(formsOf)), (form) => form.slice(0, VALUE_LENGTH_MIN));
   return (text) => {
-    let [masked, copied] = ['', 0];
+    let masked = '';
+    let copied = 0;
     for (let at = 0; byStart.size > 0 && at < text.length; at++) {
       for (const form of byStart.get(text.slice(at, at + VALUE_LENGTH_MIN)) ?? []) {
         let length = VALUE_LENGTH_MIN;

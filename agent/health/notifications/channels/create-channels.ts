@@ -2,7 +2,7 @@ import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import type { MeshId } from '../../../../protocol/ids.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { consoleUrlOf, isLoopbackAddress } from '../../../../protocol/public-origin.ts';
+import { consoleUrlOf, isLoopbackAddress } from '../../../../protocol/traffic/public-origin.ts';
 import type { Controllers } from '../../../foundation/lib/controllers/controller.ts';
 import type { InvitationMailer } from '../../../foundation/users/api.ts';
 import type { CertificateSource } from '../../../traffic/certificates/certificate-source.ts';
@@ -53,7 +53,8 @@ const invitationMailer =
 /** Creates everything that decides how a message leaves the mesh. */
 export function createChannels(deps: ChannelsDeps) {
   function originOf(): Origin {
-    const [address = '', name] = [deps.view.recordOf(deps.hostId)?.api, deps.certificates.consoleName()];
+    const address = deps.view.recordOf(deps.hostId)?.api ?? '';
+    const name = deps.certificates.consoleName();
     const isKnown = address !== '' && !isLoopbackAddress(address);
     return {
       mesh: name ?? `mesh ${deps.meshId.slice(0, 8)}`,

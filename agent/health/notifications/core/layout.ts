@@ -46,7 +46,8 @@ export function textOf(notification: Notification, origin: Origin, rules: TextRu
     ...notification.incidents.map(({ kind, message }) => `• ${kind}: ${message.split('\n').map(oneLine).join(' | ')}`),
   ];
   const link = origin.consoleUrl === undefined ? '' : `\n${origin.consoleUrl}`;
-  let [text, room] = ['', max - sizeOf(TRUNCATED + link)];
+  let text = '';
+  let room = max - sizeOf(TRUNCATED + link);
   for (const character of lines.join('\n')) {
     const next = escaped(character);
     room -= sizeOf(next);

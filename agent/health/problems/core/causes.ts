@@ -1,4 +1,4 @@
-import type { ProblemKind, Severity } from '../../../../protocol/problem-kinds.ts';
+import type { ProblemKind, Severity } from '../../../../protocol/health/problem-kinds.ts';
 
 /** What decides whether one problem causes another. */
 interface Related {

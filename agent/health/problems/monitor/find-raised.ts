@@ -1,7 +1,7 @@
+import { isProblemKind } from '../../../../protocol/health/problem-kinds.ts';
 import { fromDetail } from '../../../../protocol/messages/message.ts';
-import { isProblemKind } from '../../../../protocol/problem-kinds.ts';
 import type { HostAlert } from '../../../../protocol/schemas/health/alert.ts';
-import { isAsleep } from '../../../../protocol/sleep.ts';
+import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { isDown } from '../../../foundation/hosts/core/placed-container.ts';
 import type { CheckedState, Finding } from '../../../foundation/hosts/extension-points.ts';

@@ -1,6 +1,6 @@
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import { alertLimits } from '../../../../protocol/schemas/health/alert.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
 import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
 import type { HostsServices } from '../../../foundation/hosts/index.ts';

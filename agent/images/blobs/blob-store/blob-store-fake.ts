@@ -59,7 +59,8 @@ export class FakeBlobStore implements BlobStore {
   async usage(): Promise<StoreUsage> {
     const pinned = [...this.#blobs.values()].filter((blob) => blob.isPinned);
     const pinnedBytes = pinned.reduce((sum, blob) => sum + blob.bytes.length, 0);
-    const [usedBytes, quotaBytes] = [this.#usedBytes(), this.#quotaBytes];
+    const usedBytes = this.#usedBytes();
+    const quotaBytes = this.#quotaBytes;
     return { blobs: this.#blobs.size, usedBytes, pinnedBytes, quotaBytes, diskFreeBytes: 8 * quotaBytes - usedBytes };
   }
 
@@ -262,7 +263,8 @@ export class FakeBlobStore implements BlobStore {
     const count = pieceCountOf(sizeBytes);
     const progress = new BlobProgress(sizeBytes, new PieceSet(count), false);
     const nowMs = this.#clock.nowMs();
-    const [bytes, sha256] = [new Uint8Array(sizeBytes), Array.from({ length: count }, () => '')];
+    const bytes = new Uint8Array(sizeBytes);
+    const sha256 = Array.from({ length: count }, () => '');
     const blob = { digest, bytes, sha256, progress, addedAtMs: nowMs, usedAtMs: nowMs, isPinned: false };
     this.#blobs.set(digest, blob);
     return blob;
@@ -313,7 +315,8 @@ export class FakeBlobStore implements BlobStore {
     }
     const isFreeSoon = willBeFree(this.#evictables(), shortage, this.#clock.nowMs());
     if (isFreeSoon) throw new ShoalError('not-ready', msg('registry.store-busy'));
-    const [used, quota] = [formatBytesRoundedDown(this.#usedBytes()), formatBytesRoundedDown(this.#quotaBytes)];
+    const used = formatBytesRoundedDown(this.#usedBytes());
+    const quota = formatBytesRoundedDown(this.#quotaBytes);
     throw new ShoalError('not-stored', msg('registry.store-full', { used, quota }));
   }
 

@@ -43,7 +43,9 @@ export function parseJournal(text: string): JournalRecord | undefined {
   if (addedText === undefined || sizeBytes > limits.blobBytes) return undefined;
   const count = pieceCountOf(sizeBytes);
   const lines: (readonly [piece: number, sha256: string])[] = [];
-  let [endBytes, isPinned, syncedLines] = [end + 1, false, 0];
+  let endBytes = end + 1;
+  let isPinned = false;
+  let syncedLines = 0;
   for (let next = text.indexOf('\n', endBytes); next >= 0; next = text.indexOf('\n', endBytes)) {
     const line = text.slice(endBytes, next);
     const [, piece, sha256] = PIECE.exec(line) ?? [];

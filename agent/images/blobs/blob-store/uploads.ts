@@ -69,7 +69,8 @@ export class Uploads {
     this.#opening++;
     try {
       const file = await writing(() => open(path, 'wx+', 0o600));
-      const [hash, progressAtMs] = [createHash('sha256'), this.#clock.nowMs()];
+      const hash = createHash('sha256');
+      const progressAtMs = this.#clock.nowMs();
       this.#uploads.set(id, { id, path, file, hash, offsetBytes: 0, progressAtMs, isBusy: false, isGone: false });
     } finally {
       this.#opening--;

@@ -1,6 +1,6 @@
-import { namespaceOf } from '../../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../../protocol/images/image-reference.ts';
+import { parseCachedName } from '../../../../protocol/images/upstream-cache.ts';
 import type { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';
-import { parseCachedName } from '../../../../protocol/upstream-cache.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { teamCountOf } from '../../../foundation/access/core/tenants.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';

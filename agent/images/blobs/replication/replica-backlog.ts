@@ -1,5 +1,5 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Controller, Controllers } from '../../../foundation/lib/controllers/controller.ts';
 import { createPacer } from '../../../foundation/lib/pacer.ts';

@@ -86,7 +86,8 @@ export class Replication {
     const { blobs, localIndex, replicaRules } = this.#deps;
     if (localIndex.isPinned(digest)) return;
     const usage = await blobs.usage();
-    const [quotaBytes, pinnedBytes] = [usage.quotaBytes, usage.pinnedBytes - (replicaRules?.().budgetedBytes() ?? 0)];
+    const quotaBytes = usage.quotaBytes;
+    const pinnedBytes = usage.pinnedBytes - (replicaRules?.().budgetedBytes() ?? 0);
     if (replicaRules?.().fitsBudget(digest, usage) ?? pinnedBytes + sizeBytes <= quotaBytes * PINNED_SHARE_MAX) return;
     this.#leases.forgetCopy(digest);
     const sizes = {

@@ -1,8 +1,8 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
+import { cacheNamespace, parseCachedName } from '../../../../protocol/images/upstream-cache.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { cacheNamespace, parseCachedName } from '../../../../protocol/upstream-cache.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { Limiter } from '../../../foundation/lib/limiter.ts';
 import type { Log } from '../../../foundation/lib/log.ts';

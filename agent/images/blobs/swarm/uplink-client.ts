@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import { type ErrorCode, messageOfError, ShoalError } from '../../../../protocol/errors.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { Limiter } from '../../../foundation/lib/limiter.ts';

@@ -103,7 +103,8 @@ export class BucketObjects {
 
   /** Whether a blob still has to be written to the writable bucket. */
   needsUpload(digest: Digest): boolean {
-    const [bucket, object] = [this.writable(), this.get(digest)];
+    const bucket = this.writable();
+    const object = this.get(digest);
     return bucket !== undefined && !(isReliable(object) && object.bucketId === bucket.id);
   }
 

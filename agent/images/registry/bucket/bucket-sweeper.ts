@@ -1,6 +1,6 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { BucketObject } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { type Controllers, watch } from '../../../foundation/lib/controllers/controller.ts';

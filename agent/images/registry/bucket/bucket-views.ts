@@ -1,6 +1,6 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { BucketRecord } from '../../../../protocol/schemas/images/image-settings.ts';
 import {
@@ -66,7 +66,9 @@ export class BucketViews implements BucketPlatform {
 
   async status(): Promise<BucketStatus> {
     const { objects } = this.#deps;
-    const [all, current, writable] = [objects.buckets(), objects.current(), objects.writable()];
+    const all = objects.buckets();
+    const current = objects.current();
+    const writable = objects.writable();
     if (all.length === 0) return { previous: [], backlog: totalOf([]), damaged: [], problems: [] };
     this.#totals ??= this.#count();
     const { stored, backlog, damaged, damagedCount } = await this.#totals;

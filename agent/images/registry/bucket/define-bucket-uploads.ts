@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import type { BucketRecord } from '../../../../protocol/schemas/images/image-settings.ts';
 import { type Controllers, watch } from '../../../foundation/lib/controllers/controller.ts';
 import { createPacer } from '../../../foundation/lib/pacer.ts';
@@ -56,8 +56,11 @@ export function defineBucketUploads(deps: BucketUploadsDeps): void {
     async reconcile(repository, signal) {
       const bucket = objects.writable();
       if (bucket === undefined || settled.has(repository)) return {};
-      const [pace, untilMs, changesBefore] = [createPacer(clock), clock.monotonicMs() + TURN_MS, changes];
-      let [uploaded, lost] = [0, 0];
+      const pace = createPacer(clock);
+      const untilMs = clock.monotonicMs() + TURN_MS;
+      const changesBefore = changes;
+      let uploaded = 0;
+      let lost = 0;
       const failures: ShoalError[] = [];
       for (const [digest, sizeBytes] of images.blobsIn(repository)) {
         await pace();

@@ -1,8 +1,8 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { imagesOf } from '../../../../protocol/extra-containers.ts';
-import { parseResolvedImage, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { parseResolvedImage, upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { imagesOf } from '../../../../protocol/workloads/extra-containers.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
 import type { Controllers } from '../../../foundation/lib/controllers/controller.ts';
 import type { Log } from '../../../foundation/lib/log.ts';

@@ -179,7 +179,8 @@ const invalidResponse = (bucket: BucketAccess): ShoalError =>
   new ShoalError('upstream-unavailable', msg('storage.invalid-response', { resource: resourceOf(bucket) }));
 
 function refusal(bucket: BucketAccess, { status, text }: SignedResponse): ShoalError {
-  const [resource, code] = [resourceOf(bucket), elementOf(text, 'Code')?.slice(0, 64)];
+  const resource = resourceOf(bucket);
+  const code = elementOf(text, 'Code')?.slice(0, 64);
   const message =
     code === undefined
       ? msg('storage.status', { resource, status })

@@ -1,6 +1,6 @@
-import { DOCKER_HUB, namespaceOf, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { DOCKER_HUB, namespaceOf, upstreamOf } from '../../../../protocol/images/image-reference.ts';
+import { cachedName, parseCachedName } from '../../../../protocol/images/upstream-cache.ts';
 import { upstreams } from '../../../../protocol/schemas/images/upstream.ts';
-import { cachedName, parseCachedName } from '../../../../protocol/upstream-cache.ts';
 import { may, ownerOf } from '../../../foundation/access/core/access.ts';
 import { allowListOf } from '../../../foundation/access/core/allow-lists.ts';
 import type { Actor, Resource } from '../../../foundation/catalog/core/permission.ts';
@@ -91,7 +91,8 @@ export function isForeignImage(
   { name, isResolved }: { readonly name: string; readonly isResolved: boolean },
   records: Records,
 ): boolean {
-  const [namespace, host] = [namespaceOf(name), upstreamOf(name)?.host];
+  const namespace = namespaceOf(name);
+  const host = upstreamOf(name)?.host;
   if (!isResolved && IMAGE_ID.test(name)) return true;
   if (host === undefined && mayPull(anonymous, name, records)) return false;
   const owner = ownerOf(records, 'namespace', namespace);

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { namespaceOf } from '../../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../../protocol/images/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
 import { msg } from '../../../../protocol/messages/message.ts';

@@ -1,9 +1,9 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import { imagesOf } from '../../../../protocol/extra-containers.ts';
-import { fullName, parseImageReference, parseResolvedImage } from '../../../../protocol/image-reference.ts';
+import { fullName, parseImageReference, parseResolvedImage } from '../../../../protocol/images/image-reference.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { ManifestRecord, TagRecord } from '../../../../protocol/schemas/images/image.ts';
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import { imagesOf } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';

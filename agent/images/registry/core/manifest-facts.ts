@@ -1,9 +1,9 @@
 import { type Digest, isDigest } from '../../../../protocol/digest.ts';
 import type { FieldError } from '../../../../protocol/errors.ts';
+import { isMapping } from '../../../../protocol/foundation/setting-reader.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Descriptor, ManifestFacts, PlatformDescriptor } from '../../../../protocol/schemas/images/image.ts';
-import { isMapping } from '../../../../protocol/setting-reader.ts';
 import { isImageConfig, isOptionalLayer, kindOfManifest } from './media-types.ts';
 
 /** The digest, size and content type of a manifest's raw bytes. */

@@ -1,5 +1,5 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import type { ManifestRecord, TagRecord } from '../../../../protocol/schemas/images/image.ts';
 import { blobsOf, fingerprintOf } from './sizes.ts';
 

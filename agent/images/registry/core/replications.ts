@@ -1,4 +1,4 @@
-import { namespaceOf, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { namespaceOf, upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ManifestRecord, TagRecord } from '../../../../protocol/schemas/images/image.ts';

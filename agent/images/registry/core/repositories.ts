@@ -1,4 +1,4 @@
-import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';

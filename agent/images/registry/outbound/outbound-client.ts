@@ -162,7 +162,8 @@ export class OutboundClient implements Outbound {
   async #push(target: PushTarget, request: PushRequest, signal: AbortSignal): Promise<HttpResponse> {
     const { access } = target;
     const { http, auth } = this.#connections[access.isUntrusted ? 'untrusted' : 'trusted'];
-    const [url, resource] = [urlOf(target, request.to), resourceOf(target)];
+    const url = urlOf(target, request.to);
+    const resource = resourceOf(target);
     const scope = `repository:${target.repository}:pull,push`;
     const body = this.#bodyOf(request.body, signal);
     const timeoutMs = RESPONSE_MS + transferMs(body?.sizeBytes ?? 0);
@@ -180,7 +181,8 @@ export class OutboundClient implements Outbound {
     const text = String(await readSmallBody(response, readLimits, this.#clock, signal));
     const { status } = response;
     if (request.statuses.includes(status)) return response;
-    const [failure, code] = [statusFailure(status, resource), ERROR_CODE.exec(text)?.[1]];
+    const failure = statusFailure(status, resource);
+    const code = ERROR_CODE.exec(text)?.[1];
     const message =
       code === undefined ? failure.codedMessage : msg('storage.target-refused', { resource, status, code });
     // These concern one image, so the target may still accept others.

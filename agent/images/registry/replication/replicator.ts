@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { isRepository, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { isRepository, upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
@@ -165,7 +165,8 @@ export class Replicator implements ReplicationPlatform {
     const fresh = pending.filter(({ attempt }) => attempt === undefined);
     const failed = pending.filter(({ attempt }) => attempt !== undefined);
     const queue = [...fresh, ...failed.slice(turn % failed.length), ...failed.slice(0, turn % failed.length)];
-    let [hasFailed, isTargetDown] = [false, false];
+    let hasFailed = false;
+    let isTargetDown = false;
     for (const copy of queue.slice(0, TAGS_MAX)) {
       if (record === undefined || records.get(key)?.id !== record.id || isSuspended(records, record)) return {};
       const error = await this.#attempt(record, copy, signal);

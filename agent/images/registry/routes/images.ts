@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { DIGEST_LENGTH_MAX, DIGEST_PATTERN, isDigest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { TAG_PATTERN } from '../../../../protocol/image-reference.ts';
+import { TAG_PATTERN } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { Image, ImageDetail, RepositoryName } from '../../../../protocol/schemas/images/image.ts';
 import { run } from '../../../foundation/http/command.ts';

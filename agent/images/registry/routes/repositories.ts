@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { REPOSITORY_LENGTH_MAX } from '../../../../protocol/image-reference.ts';
+import { REPOSITORY_LENGTH_MAX } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { RepositoryName } from '../../../../protocol/schemas/images/image.ts';
 import { RepositoryChange } from '../../../../protocol/schemas/images/image-requests.ts';

@@ -1,5 +1,5 @@
 import { isDigest } from '../../../../protocol/digest.ts';
-import { isTag } from '../../../../protocol/image-reference.ts';
+import { isTag } from '../../../../protocol/images/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';
 import { hasDigest } from '../../blobs/blob-store/digests.ts';

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { assertNever } from '../../../foundation/lib/core/context.ts';

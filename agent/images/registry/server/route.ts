@@ -1,5 +1,5 @@
 import { type Digest, isDigest } from '../../../../protocol/digest.ts';
-import { DOCKER_HUB, isRepository, nameOfUpstream, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { DOCKER_HUB, isRepository, nameOfUpstream, upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { TOKEN_PATH } from './login.ts';
 import { RegistryError } from './registry-error.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import { type Digest, digestParts, isDigest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { isRepository, isTag } from '../../../../protocol/image-reference.ts';
+import { isRepository, isTag } from '../../../../protocol/images/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { HttpResponse } from '../../../foundation/access/http-client.ts';

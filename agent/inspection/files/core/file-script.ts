@@ -1,4 +1,4 @@
-import type { DirectoryEntry } from '../../../../protocol/file-tree.ts';
+import type { DirectoryEntry } from '../../../../protocol/inspection/file-tree.ts';
 
 /**
  * Serves file operations inside a container, with BusyBox or GNU tools. It is constant: paths arrive as data and are never evaluated.

@@ -1,5 +1,5 @@
 // SFTP version 3: draft-ietf-secsh-filexfer-02, and section 4 of OpenSSH's PROTOCOL file.
-import { type DirectoryEntry, type FileInfo, kindOf } from '../../../../protocol/file-tree.ts';
+import { type DirectoryEntry, type FileInfo, kindOf } from '../../../../protocol/inspection/file-tree.ts';
 
 export const requests = {
   init: 1,

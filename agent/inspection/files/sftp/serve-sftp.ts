@@ -1,5 +1,5 @@
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { encodePacket, PacketReader, type Reply, replies, requests, statuses, VERSION_PACKET } from './packets.ts';
 import type { SftpSession } from './sftp-session.ts';
 
@@ -32,7 +32,8 @@ export async function serveSftp(channel: SftpChannel, session: SftpSession): Pro
     return replies.status(statuses.failure, error.message);
   };
   for await (const packet of packetsOf(channel.input)) {
-    const [type, id] = [packet.readUInt8(), packet.readUInt32BE(1)];
+    const type = packet.readUInt8();
+    const id = packet.readUInt32BE(1);
     if (type === requests.init) {
       await channel.write(VERSION_PACKET);
       continue;

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import type { DirectoryEntry } from '../../../../protocol/file-tree.ts';
+import type { DirectoryEntry } from '../../../../protocol/inspection/file-tree.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { BLOCK_BYTES, BlockWriter, type ContainerTree } from '../container-tree.ts';
 import {

@@ -1,7 +1,7 @@
 import type { RunRequest } from '../../../../protocol/schemas/workloads/run-request.ts';
 import type { SecretRef } from '../../../../protocol/schemas/workloads/secret-ref.ts';
 import type { StoredSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { secretPathOf } from '../../../../protocol/secret-refs.ts';
+import { secretPathOf } from '../../../../protocol/workloads/secret-refs.ts';
 
 /** Returns the path or the variable name under which a container sees a secret. */
 const targetOf = (ref: SecretRef) => secretPathOf(ref) ?? ref.env;

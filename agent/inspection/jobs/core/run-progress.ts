@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isActive } from '../../../../protocol/run-state.ts';
 import type { Attempt, Run } from '../../../../protocol/schemas/workloads/run.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { isActive } from '../../../../protocol/workloads/run-state.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { endRun } from '../../../workloads/apps/core/runs.ts';

@@ -1,8 +1,8 @@
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
-import { isActive } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
+import { isActive } from '../../../../protocol/workloads/run-state.ts';
 import { type CatalogView, refuse, type Verdict, type Write } from '../../../foundation/catalog/core/verdict.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { endOperation, operationWrite } from '../../../foundation/operations/core/lifecycle.ts';

@@ -135,7 +135,11 @@ export class AccessSource {
     signal: AbortSignal,
   ): AsyncGenerator<Records, AccessLogCursor> {
     const { hostName: host } = this.#deps;
-    let [cursor, count, lastMs, isOvertaken, isDamaged] = [from, 0, 0, false, false];
+    let cursor = from;
+    let count = 0;
+    let lastMs = 0;
+    let isOvertaken = false;
+    let isDamaged = false;
     for (const segment of segments) {
       for await (const page of this.#pages(key, segment, from, filter, signal)) {
         cursor = page.cursor;

@@ -93,7 +93,8 @@ export class AccessWriter {
     const { clock, records } = this.#deps;
     for (const route of this.#routes.values()) route.removedAtMs ??= clock.monotonicMs();
     for (const { id, stack, app, appUid } of routes) {
-      const [key, known] = [logKeyOf(appUid), this.#routes.get(id)];
+      const key = logKeyOf(appUid);
+      const known = this.#routes.get(id);
       if (known?.key === key) {
         known.removedAtMs = undefined;
         continue;

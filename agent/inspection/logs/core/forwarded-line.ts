@@ -1,5 +1,5 @@
-import { accessLogText } from '../../../../protocol/access-log-text.ts';
-import { NOTICE_SOURCE, SYSLOG_SOURCE } from '../../../../protocol/log-sources.ts';
+import { accessLogText } from '../../../../protocol/inspection/access-log-text.ts';
+import { NOTICE_SOURCE, SYSLOG_SOURCE } from '../../../../protocol/inspection/log-sources.ts';
 import type { AccessLogLine } from '../../../../protocol/schemas/inspection/access-log.ts';
 import { severityOf } from './syslog-lines.ts';
 
@@ -36,7 +36,9 @@ export interface ContainerLine {
 export const LOSS_ORIGIN = { stack: 'shoal', app: 'log-forward' };
 
 /** The facility `user`, and the severities: RFC 5424, 6.2.1. */
-const [FACILITY, WARNING, INFORMATIONAL] = [1, 4, 6];
+const FACILITY = 1;
+const WARNING = 4;
+const INFORMATIONAL = 6;
 /** Shoal has no enterprise number of its own, so it uses the one that RFC 5612 reserves for documentation. */
 const DATA_ID = 'shoal@32473';
 const encoder = new TextEncoder();

@@ -10,7 +10,8 @@ export interface SyslogLine {
 const SEVERITIES = 'emerg alert crit err warning notice info debug'.split(' ');
 /** The priority, and the time that syslog(3) adds in the app's time zone: RFC 3164, 4.1. */
 const HEADER = /^<(\d{1,3})>(?:[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d )?/;
-const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
 
 /** Returns the severity with which a message was sent. The further lines of a message have none. */
 export function severityOf(text: string): number | undefined {

@@ -1,10 +1,10 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { containerKey } from '../../../../protocol/extra-containers.ts';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { LogForwardRecord } from '../../../../protocol/schemas/inspection/log-forward.ts';
 import { logForwardLimits, logForwards } from '../../../../protocol/schemas/inspection/log-forward.ts';
 import type { LogRecord } from '../../../../protocol/schemas/inspection/logs.ts';
+import { containerKey } from '../../../../protocol/workloads/extra-containers.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';

@@ -120,7 +120,8 @@ export class Spool {
   #hasRoomFor(team: string): boolean {
     const used = this.#segments.bytesOf(team);
     if (used === 0) return true;
-    const [capacity, teamCount] = [this.#deps.maxBytes, this.#deps.teamCount()];
+    const capacity = this.#deps.maxBytes;
+    const teamCount = this.#deps.teamCount();
     const usedByOthers = Math.max(0, this.#segments.waitingBytes - used);
     return teamCount <= 1 || used < shareWithMinimum({ capacity, usedByOthers, holder: 'team', teamCount });
   }
@@ -155,7 +156,9 @@ export class Spool {
   flush(): Promise<void> {
     this.#cancelFlush?.();
     this.#cancelFlush = undefined;
-    const [text, count, positions] = [this.#text.join(''), this.#text.length, this.#positions];
+    const text = this.#text.join('');
+    const count = this.#text.length;
+    const positions = this.#positions;
     const bytesByTeam = this.#bytesByTeam;
     [this.#text, this.#chars, this.#positions, this.#bytesByTeam] = [[], 0, new Map(), new Map()];
     this.#writing = this.#writing.then(() => this.#write(Buffer.from(text), count, positions, bytesByTeam));
@@ -220,7 +223,8 @@ async function countLines(folder: Folder, file: string): Promise<number> {
 /** Parses up to one batch of complete lines. Invalid lines are skipped. */
 function batchOf(segment: number, bytes: Uint8Array): Batch {
   const lines: ForwardedLine[] = [];
-  let [at, count] = [0, 0];
+  let at = 0;
+  let count = 0;
   while (count < BATCH_LINES) {
     const end = bytes.indexOf(10, at);
     if (end < 0) break;

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { MAIN, selectContainer } from '../../../../protocol/extra-containers.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { LastOutput } from '../../../../protocol/schemas/inspection/logs.ts';
+import { MAIN, selectContainer } from '../../../../protocol/workloads/extra-containers.ts';
 import type { Engine, LogRange } from '../../../foundation/docker/engine.ts';
 import type { HostsServices } from '../../../foundation/hosts/index.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
@@ -107,10 +107,8 @@ export class HistoryCollector {
   async #recordRemoval(container: LoggingContainer): Promise<void> {
     const { writer } = this.#deps;
     const { id: containerId, name, stack, app, appUid, replica, version, extra = MAIN } = container;
-    const [output, sources] = [
-      await writer.positions(container, 'output'),
-      await writer.positions(container, 'sources'),
-    ];
+    const output = await writer.positions(container, 'output');
+    const sources = await writer.positions(container, 'sources');
     if ((output.stdout ?? output.stderr ?? sources.sources) === undefined) return;
     const at = writer.now();
     const removed: LastOutput = { containerId, container: name, stack, app, appUid, replica, version, removedAt: at };

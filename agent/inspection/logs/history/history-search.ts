@@ -79,7 +79,8 @@ export class HistorySearch {
   /** Yields the matching lines by time, and entries for what is missing. @throws ShoalError not-stored */
   async *entries(all: readonly Part[], query: Query, signal: AbortSignal): AsyncGenerator<readonly LogEntry[]> {
     const { hostName: host } = this.#deps;
-    const [sinceMs, untilMs] = [Date.parse(query.since), Date.parse(query.until)];
+    const sinceMs = Date.parse(query.since);
+    const untilMs = Date.parse(query.until);
     const inRange = all.filter(({ segment }) => !(segment.newestMs < sinceMs || segment.oldestMs - SLACK_MS > untilMs));
     const tails = query.tail === undefined ? undefined : await this.#findTails(inRange, query, query.tail, signal);
     const parts = (tails?.parts ?? inRange).toSorted((a, b) => a.segment.oldestMs - b.segment.oldestMs);
@@ -93,7 +94,8 @@ export class HistorySearch {
       held = held.concat(wanted).sort((a, b) => compareText(a.line, b.line));
       const next = parts[index + 1]?.segment;
       const limit = next === undefined ? '~' : nanoTime(next.oldestMs);
-      let [count, chars] = [held.length, 0];
+      let count = held.length;
+      let chars = 0;
       for (let line = held.at(-1)?.line; line !== undefined && line >= limit; line = held[count - 1]?.line) {
         chars += line.length + MATCH_CHARS;
         if (chars > HELD_CHARS_MAX) break;
@@ -108,7 +110,8 @@ export class HistorySearch {
     const found = new Map<string, { count: number; at: string }>();
     const isShort = (origin: Origin) => (found.get(tailKeyOf(origin))?.count ?? 0) < tail;
     const isWanted = (origin: Origin) => isShort(origin) && query.isWanted(origin);
-    const [newestFirst, parts] = [tail === 0 ? [] : all.toReversed(), [] as Part[]];
+    const newestFirst = tail === 0 ? [] : all.toReversed();
+    const parts = [] as Part[];
     // The files are scanned ahead, so the counts are checked again.
     for await (const [index, { matches, isDamaged }] of this.#scans(newestFirst, { ...query, isWanted }, signal)) {
       let isNeeded = isDamaged;
@@ -145,7 +148,8 @@ export class HistorySearch {
   }
 
   async *#batches(matches: readonly Match[]): AsyncGenerator<readonly LogEntry[]> {
-    let [entries, chars] = [[] as LogEntry[], 0];
+    let entries = [] as LogEntry[];
+    let chars = 0;
     for (const match of matches) {
       entries.push(this.#entryOf(match));
       chars += match.line.length;

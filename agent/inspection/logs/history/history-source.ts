@@ -1,7 +1,6 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { containerKey, MAIN } from '../../../../protocol/extra-containers.ts';
+import { timestampKey } from '../../../../protocol/inspection/log-position.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { timestampKey } from '../../../../protocol/log-position.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { type HistoryRecord, HistoryRequest } from '../../../../protocol/schemas/inspection/log-history.ts';
 import {
@@ -11,6 +10,7 @@ import {
   type LogRecord,
   type LogRequest,
 } from '../../../../protocol/schemas/inspection/logs.ts';
+import { containerKey, MAIN } from '../../../../protocol/workloads/extra-containers.ts';
 import { dropOldest } from '../../../foundation/lib/core/drop-oldest.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { tryJson } from '../../../foundation/lib/core/try-json.ts';
@@ -77,10 +77,12 @@ export class HistorySource {
   async *read(request: HistoryRequest, signal: AbortSignal): AsyncGenerator<readonly HistoryRecord[]> {
     const { writer, files, clock, hostName: host, containerNames } = this.#deps;
     const { scope, replica, container: extra, containerName, sinceMs, untilMs } = request;
-    const [expired, nowMs] = [nanoTime(files.expiredMs), clock.nowMs()];
+    const expired = nanoTime(files.expiredMs);
+    const nowMs = clock.nowMs();
     const timeOf = (at: string | undefined, ms: number | undefined) =>
       ms === undefined ? at && timestampKey(at) : nanoTime(nowMs + ms);
-    const [asked = expired, until = '~'] = [timeOf(request.since, sinceMs), timeOf(request.until, untilMs)];
+    const asked = timeOf(request.since, sinceMs) ?? expired;
+    const until = timeOf(request.until, untilMs) ?? '~';
     const since = later(asked, expired);
     const isWanted = ({ container }: Origin) =>
       (replica ?? container.replica) === container.replica &&
@@ -91,13 +93,15 @@ export class HistorySource {
     // A host without the app's logs does no work, so a search of the mesh takes no slot on it.
     if (keys.length > 0) this.#readers.takeUntil(signal, request.tenant);
     const end: Required<HistoryRecord>['end'] = { cursors: {}, positions: {} };
-    const [parts, notices] = [[] as Part[], new Map<string, LogEntry>()];
+    const parts = [] as Part[];
+    const notices = new Map<string, LogEntry>();
     for (const key of keys) {
       const { segments, positions, failure } = await writer.snapshot(key);
       const readable = segments.filter((segment) => isReadableBy(scope.owner, segment));
       if (readable.length === 0 && scope.owner !== undefined) continue;
       parts.push(...partsOf(key, readable, request.cursors?.[key]));
-      const [newest, names] = [segments.at(-1), containerNames()];
+      const newest = segments.at(-1);
+      const names = containerNames();
       if (newest !== undefined) end.cursors[key] = endOf(newest);
       for (const [name, { stdout, stderr, sources }] of positions)
         if (names.has(name))
@@ -180,7 +184,8 @@ export class HistorySource {
     return {
       async *next(): AsyncGenerator<readonly LogRecord[]> {
         const { segments, positions } = await writer.snapshot(key);
-        const [from, newest] = [cursor, segments.at(-1)];
+        const from = cursor;
+        const newest = segments.at(-1);
         cursor = newest === undefined ? (from ?? { segment: 0, offset: 0 }) : endOf(newest);
         if (from !== undefined)
           yield* records(partsOf(key, segments, from), { ...queryOf(request), since: '', tail: undefined });

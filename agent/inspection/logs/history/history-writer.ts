@@ -129,7 +129,8 @@ export class HistoryWriter implements LogSink {
       this.#drop(container, kind, lines, source);
       return false;
     }
-    let [batch, chars] = [this.#batchOf(container, kind, source), 0];
+    let batch = this.#batchOf(container, kind, source);
+    let chars = 0;
     for (const line of lines) {
       if (batch.lines.length >= BATCH_CHARS) batch = this.#batchOf(container, kind, source);
       const encoded = encodeLine(line);
@@ -187,7 +188,8 @@ export class HistoryWriter implements LogSink {
   }
 
   #drop(container: LoggingContainer, kind: LogKind, lines: readonly Line[], source: string | undefined): void {
-    const [from, to] = [lines[0]?.at, lines.at(-1)?.at];
+    const from = lines[0]?.at;
+    const to = lines.at(-1)?.at;
     if (from !== undefined && to !== undefined && kind !== 'removed')
       this.addGap(container, kind, { from, to, count: lines.length, isExact: true }, source);
   }
@@ -228,7 +230,8 @@ export class HistoryWriter implements LogSink {
       return encodeBatch({ positions: Object.fromEntries(positions) });
     };
     for (let left = log.queue.length; left > 0; ) {
-      let [count, chars] = [0, 0];
+      let count = 0;
+      let chars = 0;
       while (count < log.queue.length && chars < WRITE_CHARS) chars += log.queue[count++]?.lines.length ?? 0;
       const batches = log.queue.splice(0, count);
       if (batches[0] === undefined) return;

@@ -97,7 +97,8 @@ export class SegmentStore {
     await this.load();
     const { folder, clock, oldestMsOf } = this.#deps;
     const log = this.#logOf(key);
-    const [newest, nowMs] = [log.segments.at(-1), Math.ceil(clock.nowMs())];
+    const newest = log.segments.at(-1);
+    const nowMs = Math.ceil(clock.nowMs());
     const startedMs = Math.max(nowMs, (newest?.startedMs ?? 0) + 1);
     const segment =
       newest?.owner === owner && this.#isOpen(log, newest)
@@ -138,7 +139,8 @@ export class SegmentStore {
   async read(key: string, wanted: StoredSegment, offset = 0, maxBytes = Infinity, scratch?: Buffer): Promise<Buffer> {
     const { folder, zstd } = this.#deps;
     const current = () => this.#logs.get(key)?.segments.findLast(({ startedMs }) => startedMs === wanted.startedMs);
-    const [segment, end] = [current(), Math.min(wanted.sizeBytes, offset + maxBytes)];
+    const segment = current();
+    const end = Math.min(wanted.sizeBytes, offset + maxBytes);
     if (segment === undefined || end <= offset) return Buffer.alloc(0);
     const { compressedBytes } = segment;
     const [from, length] = compressedBytes === undefined ? [offset, end - offset] : [0, compressedBytes];

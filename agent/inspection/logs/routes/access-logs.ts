@@ -35,7 +35,8 @@ export const accessLogRoutes = defineRoutes<LogsPlatform & IngressApi>('logs', (
     handle(request, reply) {
       const { params } = request;
       const { follow, since, until, ...filters } = request.query;
-      const [name, { route }] = [`${params.stack}/${params.app}`, filters];
+      const name = `${params.stack}/${params.app}`;
+      const { route } = filters;
       const appUid = platform.app(params.stack, params.app)?.item.uid;
       if (appUid === undefined) throw new ShoalError('not-found', msg('logs.app-not-found', { app: name }));
       if (route !== undefined && !platform.ingress.routes(params).some(({ id }) => id === route))

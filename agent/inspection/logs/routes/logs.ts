@@ -2,12 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { selectContainer } from '../../../../protocol/extra-containers.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { appLogQuery, LogEntry, LogLine, LogMissing, logQuery } from '../../../../protocol/schemas/inspection/logs.ts';
 import { parseDuration } from '../../../../protocol/units.ts';
+import { selectContainer } from '../../../../protocol/workloads/extra-containers.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { eventText, HEARTBEAT_MS } from '../../../foundation/http/event-stream.ts';
 import { resolveTime } from '../../../foundation/http/resolve-time.ts';
@@ -94,7 +94,8 @@ export const logRoutes = defineRoutes<LogsPlatform>('logs', (api, context) => {
     },
     returns: logResponse,
     handle(request, reply) {
-      const [{ stack }, { apps: names, ...params }] = [request.params, request.query];
+      const { stack } = request.params;
+      const { apps: names, ...params } = request.query;
       const apps = [...new Set(names.split(','))];
       const unknown = apps.find((name) => platform.app(stack, name) === undefined);
       if (unknown !== undefined)
@@ -193,7 +194,8 @@ function optionsOf(
   if (request.actor?.restriction && rest.grep !== undefined)
     throw new ShoalError('forbidden', msg('access.restricted', { what: 'grep' }));
   const nowMs = Date.now();
-  const [agoMs, untilAgoMs] = [parseDuration(since ?? ''), parseDuration(until ?? '')];
+  const agoMs = parseDuration(since ?? '');
+  const untilAgoMs = parseDuration(until ?? '');
   for (const [field, text = '0s'] of Object.entries({ since, until }))
     if (Number.isNaN(parseDuration(text) ?? Date.parse(text)))
       throw new ShoalError('invalid-request', msg('access-logs.invalid-time', { field, text }));

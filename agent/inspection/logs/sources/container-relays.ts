@@ -32,7 +32,9 @@ export class ContainerRelays implements SyslogRelays {
   }
 
   async ensure(containerId: string, signal: AbortSignal): Promise<string> {
-    const [engine, name, folder] = [this.#engine, relayName(containerId), join(this.#directory, containerId)];
+    const engine = this.#engine;
+    const name = relayName(containerId);
+    const folder = join(this.#directory, containerId);
     const socket = join(folder, 'log');
     const isListening = async () => (await lstat(socket).catch(undefinedIfMissing))?.isSocket() === true;
     try {

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { DEV_LOG, NOTICE_SOURCE, SYSLOG_SOURCE } from '../../../../protocol/log-sources.ts';
+import { DEV_LOG, NOTICE_SOURCE, SYSLOG_SOURCE } from '../../../../protocol/inspection/log-sources.ts';
 import { formatMessage, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Engine } from '../../../foundation/docker/engine.ts';
 import type { EventsServices } from '../../../foundation/events/index.ts';
@@ -231,7 +231,8 @@ export class LogSources implements ContainerLogs {
       return void this.#relayed.delete(id);
     }
     const state = await this.#readRelay(identity, true, signal);
-    const [main, relay] = [await engine.inspect(identity.name, signal), await engine.inspect(relayName(id), signal)];
+    const main = await engine.inspect(identity.name, signal);
+    const relay = await engine.inspect(relayName(id), signal);
     const isStopped = main?.state === 'running' && relay?.state !== 'running';
     if (isStopped && !state.isReportedStopped) this.#notify(identity, msg('log-sources.relay-stopped'));
     state.isReportedStopped = isStopped;

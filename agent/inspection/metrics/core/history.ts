@@ -77,7 +77,9 @@ class Ring {
   }
 
   #grow(capacity: number): void {
-    const [slots, counts, values] = [this.#slots, this.#counts, this.#values];
+    const slots = this.#slots;
+    const counts = this.#counts;
+    const values = this.#values;
     this.#slots = new Float64Array(capacity);
     this.#counts = new Uint16Array(capacity);
     this.#values = new Float32Array(capacity * columnNames.length);

@@ -53,7 +53,8 @@ export class RingSection<T> {
   /** Returns undefined if the slot is empty or damaged, or holds another time. */
   get(step: number): T | undefined {
     const { slot, view, value } = this.#slotOf(step);
-    const [stored, checksum] = [view.getUint32(0), view.getUint32(slot.length - 4)];
+    const stored = view.getUint32(0);
+    const checksum = view.getUint32(slot.length - 4);
     if (stored === 0 && checksum === 0) return undefined;
     if (checksum === checksumOf(slot)) return stored === step ? this.#format.decode(value) : undefined;
     this.damagedSlots += 1;

@@ -29,7 +29,8 @@ export function networkBytes(
   text: string,
   isCounted = (name: string) => name !== 'lo',
 ): { readonly receivedBytes: number; readonly sentBytes: number } {
-  let [receivedBytes, sentBytes] = [0, 0];
+  let receivedBytes = 0;
+  let sentBytes = 0;
   for (const line of text.split('\n')) {
     const [, name, rest = ''] = /^\s*([^:\s]+):\s*(.*)$/.exec(line) ?? [];
     if (name === undefined || !isCounted(name)) continue;
@@ -52,7 +53,8 @@ export function ioStatBytes(text: string): { readonly readBytes: number; readonl
 
 /** Sums the bytes of whole disks in /proc/diskstats. Partitions are skipped, because they would be counted twice. */
 export function diskBytes(text: string): { readonly readBytes: number; readonly writtenBytes: number } {
-  let [readBytes, writtenBytes] = [0, 0];
+  let readBytes = 0;
+  let writtenBytes = 0;
   for (const line of text.split('\n')) {
     const [, , name = '', , , read, , , , written] = line.trim().split(/\s+/);
     if (!/^(sd[a-z]+|vd[a-z]+|xvd[a-z]+|nvme\d+n\d+|mmcblk\d+)$/.test(name)) continue;

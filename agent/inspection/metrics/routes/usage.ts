@@ -1,7 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { RECENT_APPS_MAX } from '../../../../protocol/recent-traffic.ts';
 import { AppName, containerChoice, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import {
   AppUsageHistory,
@@ -12,6 +11,7 @@ import {
 } from '../../../../protocol/schemas/inspection/usage.ts';
 import { RouteId } from '../../../../protocol/schemas/traffic/route.ts';
 import { RecentTraffic, TrafficHistory } from '../../../../protocol/schemas/traffic/traffic.ts';
+import { RECENT_APPS_MAX } from '../../../../protocol/traffic/recent-traffic.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { inReadableStacks } from '../../../foundation/http/permission.ts';
 import { containerParams } from '../../../foundation/http/schemas.ts';

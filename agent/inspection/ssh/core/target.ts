@@ -1,5 +1,5 @@
-import { staleReason } from '../../../../protocol/container-status.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import { staleReason } from '../../../../protocol/workloads/container-status.ts';
 
 /** A replica, and optionally one of its sidecars. */
 export interface Target {

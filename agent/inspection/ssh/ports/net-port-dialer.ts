@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type NetConnectOpts, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { extraName, PAUSE } from '../../../../protocol/extra-containers.ts';
+import { extraName, PAUSE } from '../../../../protocol/workloads/extra-containers.ts';
 import type { Engine } from '../../../foundation/docker/engine.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import type { Dataplane } from '../../../traffic/network/dataplane.ts';

@@ -1,10 +1,10 @@
 import type { Duplex } from 'node:stream';
 import Type from 'typebox';
 import { Check } from 'typebox/value';
-import { databaseEngines } from '../../../../protocol/database-engines.ts';
+import { databaseEngines } from '../../../../protocol/data/database-engines.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { joinStreams } from '../../../../protocol/join-streams.ts';
+import { joinStreams } from '../../../../protocol/inspection/join-streams.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { ContainerIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
 import { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';

@@ -2,10 +2,10 @@ import { addAbortSignal, type Duplex } from 'node:stream';
 import type { ServerChannel, Session } from 'ssh2';
 import { Check } from 'typebox/value';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../../protocol/inspection/shell-frames.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import { ShellRequest } from '../../../../protocol/schemas/inspection/shell.ts';
-import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../../protocol/shell-frames.ts';
 import { detailsOf } from '../../../foundation/audit/core/attempt.ts';
 import { FrameSplitter, framed } from '../../../foundation/mesh/frame-stream.ts';
 import { admitProblem, parseLimited } from '../../../foundation/mesh/worker/input-gate.ts';
@@ -123,7 +123,9 @@ function send(stream: Duplex, frame: ShellFrame): void {
 /** Translates between a shell's frames and a channel, and returns the exit code. */
 async function relay(stream: Duplex, channel: ServerChannel, writer: ChannelWriter, tty: boolean): Promise<number> {
   const onInputAck = relayInput(channel, stream, tty);
-  let [offset, acked, queuedBytes] = [0, 0, 0];
+  let offset = 0;
+  let acked = 0;
+  let queuedBytes = 0;
   // Frames are read ahead of the output, so that input continues while the client is not reading.
   let written = Promise.resolve();
   const show = async (bytes: Uint8Array, target: 'stdout' | 'stderr', end: number) => {
@@ -171,7 +173,8 @@ async function* framesOf(stream: Duplex): AsyncGenerator<ShellFrame | undefined>
 
 /** Sends the channel's input to the shell. Returns the handler for the shell's acknowledgements. */
 function relayInput(channel: ServerChannel, stream: Duplex, tty: boolean): (offset: number) => void {
-  let [sent, consumed] = [0, 0];
+  let sent = 0;
+  let consumed = 0;
   const throttle = () => (sent - consumed < limits.shellInputBytes ? channel.resume() : channel.pause());
   channel.on('data', (bytes: Buffer) => {
     sent += bytes.length;

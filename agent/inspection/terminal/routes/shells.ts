@@ -79,7 +79,7 @@ export const shellRoutes = defineRoutes<TerminalApi>('shells', (api, { platform 
     schema: {
       operationId: 'attachShell',
       description:
-        'Attaches to a session over a WebSocket, and consumes the ticket. Each binary message is one frame (protocol/shell-frames.ts). ' +
+        'Attaches to a session over a WebSocket, and consumes the ticket. Each binary message is one frame (protocol/inspection/shell-frames.ts). ' +
         '`offset` is the first output byte that the client has not seen. `client` is an id that the client chooses and sends again when ' +
         'it reconnects. The first `inputAck` frame then reports how much of its input has arrived.',
       tags: ['shells'],

@@ -1,10 +1,10 @@
-import { formatMetric, settingOf } from '../../../../protocol/autoscale-settings.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type {
   AutoscalePolicy,
   AutoscaleSchedule,
   AutoscaleStatus,
 } from '../../../../protocol/schemas/stacks/autoscale.ts';
+import { formatMetric, settingOf } from '../../../../protocol/stacks/autoscale-settings.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
 import type { ReplicaCap } from '../../../workloads/apps/core/team-quota.ts';
 import {

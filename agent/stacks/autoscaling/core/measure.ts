@@ -1,7 +1,7 @@
-import { targetsOf } from '../../../../protocol/autoscale-settings.ts';
 import type { ContainerId } from '../../../../protocol/ids.ts';
 import type { AutoscaleMetric, AutoscalePolicy } from '../../../../protocol/schemas/stacks/autoscale.ts';
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import { targetsOf } from '../../../../protocol/stacks/autoscale-settings.ts';
 import { isGone, isReachable, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import type { Measurement } from './recommend.ts';
 

@@ -1,6 +1,6 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { phaseOf } from '../../../../protocol/rollout-phase.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import { phaseOf } from '../../../../protocol/workloads/rollout-phase.ts';
 import { canReplace, DEFAULT_HOST_LOSS, type MeshConditions } from '../../../foundation/hosts/core/placed-container.ts';
 
 /** Why the autoscaler may not remove replicas now, and whether it may still add some. */

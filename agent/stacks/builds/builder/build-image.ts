@@ -1,5 +1,5 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import { resolvedImage } from '../../../../protocol/image-reference.ts';
+import { resolvedImage } from '../../../../protocol/images/image-reference.ts';
 import type { BuildResult } from '../../../../protocol/schemas/stacks/build.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';

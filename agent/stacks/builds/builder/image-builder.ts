@@ -1,5 +1,5 @@
 import type { ResolvedRecipe } from '../../../../protocol/detect/detect-recipe.ts';
-import type { AllowList } from '../../../../protocol/egress.ts';
+import type { AllowList } from '../../../../protocol/foundation/egress.ts';
 import type { BuildLimits } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { PushTarget } from '../../../images/registry/engine-pushes.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import type { AllowList } from '../../../../protocol/egress.ts';
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
+import type { AllowList } from '../../../../protocol/foundation/egress.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import type { BuildGuard } from '../../../traffic/network/core/build-rules.ts';

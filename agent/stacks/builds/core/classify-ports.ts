@@ -1,4 +1,4 @@
-import type { AllowList } from '../../../../protocol/egress.ts';
+import type { AllowList } from '../../../../protocol/foundation/egress.ts';
 import type { BridgePort, BuildGuard } from '../../../traffic/network/core/build-rules.ts';
 
 const CONTAINER_ID = /^[0-9a-f]{64}$/;

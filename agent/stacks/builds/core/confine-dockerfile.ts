@@ -100,7 +100,8 @@ export function mountOptions(text: string): Map<string, string | undefined> {
 
 function confineMount(text: string, line: number, cachePrefix: string, source: (name: string) => string): string {
   const options = mountOptions(text);
-  const [type = 'bind', from] = [options.get('type'), options.get('from')];
+  const type = options.get('type') ?? 'bind';
+  const from = options.get('from');
   if (![type, ...options.keys()].every((word) => /^[a-z]+$/.test(word))) throw unreadable({ line, text });
   if (from !== undefined) options.set('from', source(from));
   if (type === 'cache') {

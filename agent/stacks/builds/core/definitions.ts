@@ -1,8 +1,8 @@
-import { buildOptionsOf } from '../../../../protocol/build-summary.ts';
 import { ulid } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { BuildDefinition, BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import { buildOptionsOf } from '../../../../protocol/stacks/build-summary.ts';
 import {
   type CatalogView,
   type DecideContext,

@@ -1,4 +1,4 @@
-import { resolvedImage } from '../../../../protocol/image-reference.ts';
+import { resolvedImage } from '../../../../protocol/images/image-reference.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import type { ImageUse } from '../../../workloads/runtime/core/image-digests.ts';

@@ -1,7 +1,7 @@
-import { deploysOf } from '../../../../protocol/build-summary.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Build, BuildDeploy, BuildResult, BuildState } from '../../../../protocol/schemas/stacks/build.ts';
+import { deploysOf } from '../../../../protocol/stacks/build-summary.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 
 export const DETAIL_LENGTH_MAX = 2_048;

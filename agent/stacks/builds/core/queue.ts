@@ -1,10 +1,10 @@
-import { buildOptionsOf, deploysOf } from '../../../../protocol/build-summary.ts';
 import { newId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Build, BuildRecord } from '../../../../protocol/schemas/stacks/build.ts';
 import type { BuildLimits, GitSource } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { GitHead } from '../../../../protocol/schemas/stacks/git-stack.ts';
+import { buildOptionsOf, deploysOf } from '../../../../protocol/stacks/build-summary.ts';
 import { teamCountOf } from '../../../foundation/access/core/tenants.ts';
 import {
   type CatalogView,

@@ -1,5 +1,5 @@
-import { secretSetupOf } from '../../../../protocol/build-inputs.ts';
 import type { BuildRecipe } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import { secretSetupOf } from '../../../../protocol/stacks/build-inputs.ts';
 
 const shell = (script: string) => JSON.stringify(['/bin/sh', '-ec', script.replaceAll('\r\n', '\n')]);
 

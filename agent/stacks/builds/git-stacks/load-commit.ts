@@ -6,19 +6,19 @@ import {
   readText,
   resolvePath,
 } from '../../../../protocol/build-context/file-tree.ts';
-import { variablesOfSecret } from '../../../../protocol/build-inputs.ts';
 import { FILE_NAMES } from '../../../../protocol/compose/loader/discover-project.ts';
 import { DEFAULT_ROOT } from '../../../../protocol/compose/memory-files.ts';
 import { applySettings } from '../../../../protocol/compose/source/settings.ts';
 import { generateCompose, type SecretDefinition } from '../../../../protocol/detect/generate-compose.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
-import type { SeedItem } from '../../../../protocol/seed-archive.ts';
+import { variablesOfSecret } from '../../../../protocol/stacks/build-inputs.ts';
+import type { SeedItem } from '../../../../protocol/storage/seed-archive.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { notice } from '../../deploys/core/draft.ts';
 import type { PlanRequest } from '../../deploys/source/plan-request.ts';
@@ -88,7 +88,8 @@ function secretFinder(loader: StackLoader, connection: Connection, changes: Stac
     variables.some((each) => each.name === name && each.origin !== 'file' && each.value);
   return (id: string): SecretDefinition | undefined => {
     const names = [id, ...variablesOfSecret(id), id.toLowerCase(), id.toLowerCase().replaceAll('_', '-')];
-    const [name, environment] = [names.find(isSecret), names.find(isVariable)];
+    const name = names.find(isSecret);
+    const environment = names.find(isVariable);
     if (name !== undefined) return { external: true, name };
     return environment === undefined ? undefined : { environment };
   };

@@ -1,6 +1,6 @@
-import { buildOptionsOf } from '../../../../protocol/build-summary.ts';
 import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
+import { buildOptionsOf } from '../../../../protocol/stacks/build-summary.ts';
 import { type GitStackRecord, pushRecords } from '../../deploys/git-records.ts';
 import { isActive } from '../core/progress.ts';
 import { buildsOf, commitSourceOf } from '../core/queue.ts';

@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
+import type { Values } from '../../../../protocol/foundation/mask-text.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
-import type { Values } from '../../../../protocol/mask-text.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { GitHead, Push } from '../../../../protocol/schemas/stacks/git-stack.ts';

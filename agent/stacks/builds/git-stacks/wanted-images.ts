@@ -48,7 +48,8 @@ export async function wantedImages(
   const { builds, project } = loaded;
   const read: ReadBuild[] = [];
   const edits = new Map(Object.entries(settings.dockerfiles ?? {}));
-  const [wanted, notices]: [WantedImage[], StackNotice[]] = [[], []];
+  const wanted: WantedImage[] = [];
+  const notices: StackNotice[] = [];
   const shared = Map.groupBy(builds, ({ service: _service, image: _image, ...rest }) => keyedHash(deps, rest));
   for (const [build, ...others] of shared.values()) {
     if (build === undefined) continue;

@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { TreeEntry } from '../../../../protocol/build-context/file-tree.ts';
 import { type ContextEntries, packContext } from '../../../../protocol/build-context/pack-context.ts';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { GitWorkspace } from './git-workspace.ts';
 import { IndexedTree } from './indexed-tree.ts';

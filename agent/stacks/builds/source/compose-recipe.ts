@@ -19,10 +19,8 @@ export function composeRecipe(build: Build, root: string): Extract<BuildRecipe, 
   };
   const context = inRepository('build.context', build.context);
   const absolute = posix.resolve(build.context, build.dockerfile ?? 'Dockerfile');
-  const [repositoryDockerfile, dockerfile] = [
-    inRepository('build.dockerfile', absolute),
-    posix.relative(build.context, absolute),
-  ];
+  const repositoryDockerfile = inRepository('build.dockerfile', absolute);
+  const dockerfile = posix.relative(build.context, absolute);
   const file = dockerfile.startsWith('../') ? { repositoryDockerfile } : { dockerfile };
   const unsupported = {
     platform: build.platform,

@@ -1,6 +1,6 @@
 import type { FileTree } from '../../../../protocol/build-context/file-tree.ts';
 import type { ContextEntries } from '../../../../protocol/build-context/pack-context.ts';
-import type { AllowList } from '../../../../protocol/egress.ts';
+import type { AllowList } from '../../../../protocol/foundation/egress.ts';
 
 /** A decrypted login. `privateKey` is in a format that OpenSSH reads, without a passphrase. */
 export type GitLogin =

@@ -1,6 +1,6 @@
-import { queueName } from '../../../../protocol/build-summary.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import { queueName } from '../../../../protocol/stacks/build-summary.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
 import {

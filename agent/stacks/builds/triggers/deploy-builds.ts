@@ -1,10 +1,10 @@
-import { deployedApps, deploysOf, queueName } from '../../../../protocol/build-summary.ts';
 import { hasFiles } from '../../../../protocol/compose/source/stack-source.ts';
 import { errors, ShoalError } from '../../../../protocol/errors.ts';
-import { resolvedImage } from '../../../../protocol/image-reference.ts';
+import { resolvedImage } from '../../../../protocol/images/image-reference.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { BuildResult } from '../../../../protocol/schemas/stacks/build.ts';
+import { deployedApps, deploysOf, queueName } from '../../../../protocol/stacks/build-summary.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { teamPushActor } from '../../../foundation/access/core/push-actors.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
@@ -140,7 +140,8 @@ async function newerCommit(task: DefinitionTask, build: GitBuild, app: string, i
   const { deps, subject, signal } = task;
   if (!(build.source.ref.startsWith('refs/tags/') && isOfPattern(subject.git, build.source)))
     return overtakingBuild(competingBuilds(deps.records, subject), build, app)?.source.commit;
-  const [deployed, built] = [deployedCommit(deps.records, subject, image), commitOf(build)];
+  const deployed = deployedCommit(deps.records, subject, image);
+  const built = commitOf(build);
   if (deployed === undefined) return undefined;
   if (deployed.commit === built.commit) return deployed.id > built.id ? deployed.commit : undefined;
   const newest = await newestTag(deps.git, await task.remote(), [deployed, built], signal);

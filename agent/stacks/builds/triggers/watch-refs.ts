@@ -1,7 +1,7 @@
-import { queueName } from '../../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { resolvedImage } from '../../../../protocol/image-reference.ts';
+import { resolvedImage } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { queueName } from '../../../../protocol/stacks/build-summary.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { REFS_MAX } from '../core/refs.ts';
 import { noHeads } from '../git-remote.ts';

@@ -1,7 +1,7 @@
-import { DEFAULT_POLL_MS } from '../../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { parseResolvedImage } from '../../../../protocol/image-reference.ts';
+import { parseResolvedImage } from '../../../../protocol/images/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
+import { DEFAULT_POLL_MS } from '../../../../protocol/stacks/build-summary.ts';
 import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';

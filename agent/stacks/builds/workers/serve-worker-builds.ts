@@ -1,6 +1,6 @@
 import { type Duplex, PassThrough } from 'node:stream';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { ignore, receiveBytes, sendBytes } from '../../../foundation/mesh/byte-streams.ts';
 import type { RequestOf } from '../../../foundation/mesh/define-call.ts';

@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import type { ResolvedRecipe } from '../../../../protocol/detect/detect-recipe.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { resolvedImage } from '../../../../protocol/image-reference.ts';
+import { resolvedImage } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { BuildResult } from '../../../../protocol/schemas/stacks/build.ts';
 import { counted } from '../../../foundation/lib/archive-file.ts';

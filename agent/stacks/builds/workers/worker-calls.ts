@@ -1,7 +1,7 @@
 import Type from 'typebox';
-import type { ByteReader } from '../../../../protocol/byte-reader.ts';
 import type { ResolvedRecipe } from '../../../../protocol/detect/detect-recipe.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import type { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { Bytes, ContainerIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
 import { DigestSchema, RepositoryName } from '../../../../protocol/schemas/images/image.ts';

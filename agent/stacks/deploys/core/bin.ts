@@ -1,6 +1,6 @@
+import { operationName } from '../../../../protocol/foundation/operation-messages.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { operationName } from '../../../../protocol/operation-messages.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { isSequential, type SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
@@ -107,7 +107,8 @@ export function undeleteStack(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const [key, record] = [stackRecords.key(stack), readStack(view, stack)];
+  const key = stackRecords.key(stack);
+  const record = readStack(view, stack);
   if (record === undefined) return refuse('not-found', msg('stopped-stacks.not-in-bin', { stack }));
   const joined = runningOfStop(view, record, 'stack-undelete');
   if (joined) return { ok: true, writes: [], body: joined, primaryKey: key, operation: joined };

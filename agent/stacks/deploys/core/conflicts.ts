@@ -1,5 +1,5 @@
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import type { DeployState, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
 import { hasLaterRename } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
@@ -103,7 +103,8 @@ export function settleConflict(
   isDeleted: (key: string) => boolean,
   nowMs: number,
 ): Write[] {
-  const [key, kept] = [stackRecords.key(stack), readStack(view, stack)];
+  const key = stackRecords.key(stack);
+  const kept = readStack(view, stack);
   for (const { value: lost } of view.list(historyOf(key))) {
     const settled = kept && keepRename(keepExpiry(merge(view, kept, lost, nowMs), kept, lost), kept, lost);
     const merged = settled && kept && keepPins(view, settled, [kept, lost]);

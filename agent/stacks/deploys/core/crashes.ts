@@ -1,6 +1,6 @@
-import { PROBATION_MS } from '../../../../protocol/deploy-history.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { DeployRecord } from '../../../../protocol/schemas/stacks/deploy.ts';
+import { PROBATION_MS } from '../../../../protocol/stacks/deploy-history.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';

@@ -1,8 +1,8 @@
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import {
   haSecretOf,

@@ -1,8 +1,8 @@
-import { countFinished } from '../../../../protocol/ended-replicas.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { StackApp, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { countFinished } from '../../../../protocol/workloads/ended-replicas.ts';
 import { isReachable, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import { notice } from './draft.ts';
 import type { AppProgress } from './progress.ts';

@@ -1,4 +1,4 @@
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';

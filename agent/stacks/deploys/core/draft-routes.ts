@@ -1,9 +1,9 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { describeRemovedRules } from '../../../../protocol/route-policies.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { describeRemovedRules } from '../../../../protocol/traffic/route-policies.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { findBypasses } from '../../../traffic/ingress/core/bypasses.ts';
 import { liveRoutes } from '../../../traffic/ingress/core/live-routes.ts';
 import type { UsedPorts } from '../../../traffic/ingress/core/route-decisions.ts';
@@ -48,7 +48,8 @@ function replaces(put: Put, old: RouteRecord): boolean {
 
 /** Lists the routes of an app's source, without those that stay removed. */
 function routesOf({ view }: Draft, stack: string, app: StackApp, drifts: Drifts): WantedRoute[] {
-  const [all, drift] = [wantedRoutes(view, stack, app), drifts.get(app.name)];
+  const all = wantedRoutes(view, stack, app);
+  const drift = drifts.get(app.name);
   // A port extends the route of `x-shoal` with the same address. Alone, that route would turn off what the port has set.
   const complete = (put: Put) =>
     valueAt(drift?.baseline.declared ?? {}, [routeKeyOf(put), 'default']) === undefined

@@ -1,6 +1,6 @@
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';

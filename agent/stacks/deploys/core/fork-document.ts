@@ -1,8 +1,8 @@
-import { fromAllContainers, mapExtras } from '../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import type { ExtraSpec, VersionSpec, VolumeSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { fromAllContainers, mapExtras } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { ingressSettingsRecord } from '../../../traffic/ingress/records.ts';

@@ -1,8 +1,8 @@
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { DeployRecord } from '../../../../protocol/schemas/stacks/deploy.ts';
 import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { type CatalogView, timestamp, type Write } from '../../../foundation/catalog/core/verdict.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';

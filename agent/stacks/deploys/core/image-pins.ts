@@ -1,8 +1,8 @@
-import { extrasOf, MAIN, mapExtras, pinnedImageOf } from '../../../../protocol/extra-containers.ts';
-import { isRepository, parseImageReference } from '../../../../protocol/image-reference.ts';
+import { isRepository, parseImageReference } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { extrasOf, MAIN, mapExtras, pinnedImageOf } from '../../../../protocol/workloads/extra-containers.ts';
 import { notice } from './draft.ts';
 
 /** The image of one container. `digest` is absent if the image exists only in Docker engines. */

@@ -1,10 +1,10 @@
 import { noticeOf } from '../../../../protocol/compose/notices.ts';
 import type { LoadedSource } from '../../../../protocol/compose/source/load-source.ts';
-import { fromAllContainers, mapExtras } from '../../../../protocol/extra-containers.ts';
-import { linkPlaceholderOf, placeholdersIn } from '../../../../protocol/link-variables.ts';
+import { linkPlaceholderOf, placeholdersIn } from '../../../../protocol/data/link-variables.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { fromAllContainers, mapExtras } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { covers, databaseKeyOf, linksOf } from '../../../traffic/network/core/database-links.ts';
 import { notice } from './draft.ts';

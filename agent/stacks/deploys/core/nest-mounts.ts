@@ -1,7 +1,7 @@
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { LocalMount } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { VersionSpec, VolumeSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import { workloadsOf } from '../../../storage/volumes/core/mounts.ts';
 import type { PinnedApp, PinnedDocument } from './change-set.ts';

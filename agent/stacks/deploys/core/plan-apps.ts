@@ -1,12 +1,12 @@
-import { mapExtras } from '../../../../protocol/extra-containers.ts';
-import { isActive } from '../../../../protocol/run-state.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { AppChange } from '../../../../protocol/schemas/stacks/stack-operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import { mapExtras } from '../../../../protocol/workloads/extra-containers.ts';
+import { isActive } from '../../../../protocol/workloads/run-state.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { checkSharing } from '../../../storage/volumes/core/sharing.ts';

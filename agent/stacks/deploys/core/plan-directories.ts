@@ -89,7 +89,9 @@ function review(draft: Draft, { stack, comparisons, isRollback }: DirectoriesInp
 /** Plans what a deploy copies to existing volumes. The returned document says what each volume holds afterwards. */
 export function draftDirectories(draft: Draft, input: DirectoriesInput, written: WrittenFiles) {
   const { stack, overwrite = [] } = input;
-  const [commands, undo, seeds]: [Copy[], Copy[], string[]] = [[], [], []];
+  const commands: Copy[] = [];
+  const undo: Copy[] = [];
+  const seeds: string[] = [];
   const outdated = new Set(
     (input.document.volumes ?? []).flatMap(({ name, source }) =>
       !source?.listing && currentCopy(draft.view, stack, name) ? name : [],

@@ -1,11 +1,11 @@
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
-import { overlaps } from '../../../../protocol/system-paths.ts';
+import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
 import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
+import { overlaps } from '../../../../protocol/workloads/system-paths.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { readCluster } from '../../../foundation/hosts/core/clusters.ts';
 import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';

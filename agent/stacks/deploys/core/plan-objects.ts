@@ -1,8 +1,8 @@
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { PluginRequest, StoredPlugin } from '../../../../protocol/schemas/storage/volume-plugin.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
@@ -72,7 +72,8 @@ export const currentSecret = (view: CatalogView, stack: string, secret: string):
 
 /** Sets the secrets whose values are new. Returns those commands, and the ones that set the old values again. */
 export function draftSecrets(draft: Draft, stack: string, { secrets = [] }: PinnedDocument, codec: SecretCodec) {
-  const [commands, undo]: [Command[], Command[]] = [[], []];
+  const commands: Command[] = [];
+  const undo: Command[] = [];
   for (const { name: secret, valueBase64, at } of secrets) {
     const old = currentSecret(draft.view, stack, secret);
     if (valueBase64 === undefined || (old !== undefined && codec.decrypt(secret, old) === valueBase64)) continue;
@@ -92,7 +93,8 @@ export function draftVolumes(
   apps: readonly DraftedApp[],
   hosts: ReadonlyMap<string, Host>,
 ) {
-  const [commands, seeds]: [Command[], string[]] = [[], []];
+  const commands: Command[] = [];
+  const seeds: string[] = [];
   const mounts = apps.flatMap((drafted) =>
     [...new Set(sharedVolumesOf(draft, drafted))].map((name) => ({ ...drafted, name })),
   );

@@ -1,8 +1,8 @@
-import { extrasOf } from '../../../../protocol/extra-containers.ts';
-import { parseImageReference, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { parseImageReference, upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { extrasOf } from '../../../../protocol/workloads/extra-containers.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { containerMounts } from '../../../storage/volumes/core/mounts.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';

@@ -1,9 +1,5 @@
-import { isCrashLooping } from '../../../../protocol/crash-loop.ts';
-import { countFinished, endedOf } from '../../../../protocol/ended-replicas.ts';
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
@@ -11,7 +7,11 @@ import type { AppChange } from '../../../../protocol/schemas/stacks/stack-operat
 import type { StackReview } from '../../../../protocol/schemas/stacks/stack-review.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { overlaps } from '../../../../protocol/system-paths.ts';
+import { isCrashLooping } from '../../../../protocol/workloads/crash-loop.ts';
+import { countFinished, endedOf } from '../../../../protocol/workloads/ended-replicas.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
+import { overlaps } from '../../../../protocol/workloads/system-paths.ts';
 import {
   followsRelations,
   misplacedAmong,
@@ -385,7 +385,8 @@ function draftApps(
       preferred,
     );
   // Relations are only preferences, so they must not be why an app fits nowhere or displaces another.
-  const [related, plain] = [draft.fork(), draft.fork()];
+  const related = draft.fork();
+  const plain = draft.fork();
   const relatedHosts = place(related, relations);
   const plainHosts = related.notices.length > 0 ? place(plain) : undefined;
   const isPlain =

@@ -1,8 +1,8 @@
+import { WORKER_LABEL } from '../../../../protocol/foundation/worker-labels.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { SLEEP_AFTER_MS } from '../../../../protocol/sleep.ts';
-import { WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
+import { SLEEP_AFTER_MS } from '../../../../protocol/stacks/sleep.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { staysOnMembers } from '../../../foundation/hosts/core/worker-rules.ts';
 import { liveRoutes } from '../../../traffic/ingress/core/live-routes.ts';

@@ -1,4 +1,4 @@
-import { toDnsLabel } from '../../../../protocol/names.ts';
+import { toDnsLabel } from '../../../../protocol/foundation/names.ts';
 import type { IngressSettings } from '../../../../protocol/schemas/traffic/ingress.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { originOfName } from '../../../traffic/ingress/core/route-urls.ts';

@@ -1,9 +1,9 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { OWN_RULES_LABEL, ruleNamesOf } from '../../../../protocol/route-policies.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { StackApp, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { OWN_RULES_LABEL, ruleNamesOf } from '../../../../protocol/traffic/route-policies.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { isRedirectOnly } from '../../../traffic/ingress/core/inherited-policies.ts';
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
 import { notice } from './draft.ts';
@@ -55,7 +55,8 @@ function portEntryOf({ name: app, spec, ports = [] }: StackApp, routed: readonly
 /** Gives each site its host name. The most likely front page gets the preview's own name, unless the file has chosen. */
 function hostsOf(entries: readonly Entry[], { stack, domain, isFork }: Target): ReadonlyMap<string, string> {
   const chosen = entries.map(siteOf).filter((site) => (isFork ? isForkHost : isPreviewHost)(stack, domain, site));
-  const [hosts, taken] = [new Map(chosen.map((site) => [site, site])), new Set(chosen)];
+  const hosts = new Map(chosen.map((site) => [site, site]));
+  const taken = new Set(chosen);
   if (isFork) taken.add(`${stack}.${domain}`);
   const rankOf = ({ app, route }: Entry) =>
     (normalizeAddress(route).path ? 1_000 : 0) +

@@ -1,5 +1,5 @@
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { type ContainerImage, type ImagePin, pinsOf } from './image-pins.ts';
 
@@ -47,7 +47,9 @@ export function planPromoted(
   { loaded, origin, previous }: Record<'loaded' | 'origin' | 'previous', readonly StackApp[]>,
   images: readonly ContainerImage[],
 ): Promoted {
-  const [wanted, own, others] = [addressesOf(loaded), addressesOf(previous), addressesOf(origin)];
+  const wanted = addressesOf(loaded);
+  const own = addressesOf(previous);
+  const others = addressesOf(origin);
   const isLost = (item: Route | Port) => !wanted.includes(addressOf(item));
   const apps = loaded.flatMap((app) => {
     const { name } = app;

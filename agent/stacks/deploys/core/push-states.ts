@@ -1,4 +1,3 @@
-import { refName } from '../../../../protocol/build-summary.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import type { Detail, Message } from '../../../../protocol/messages/message.ts';
 import { fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
@@ -8,6 +7,7 @@ import type { GitAuth } from '../../../../protocol/schemas/stacks/build-definiti
 import type { DeployRecord } from '../../../../protocol/schemas/stacks/deploy.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { refName } from '../../../../protocol/stacks/build-summary.ts';
 import { type CatalogView, timestamp, type Write } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation, supersedeOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { runningOperationsOf } from '../../../foundation/operations/core/locks.ts';

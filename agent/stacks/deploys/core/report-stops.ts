@@ -1,5 +1,5 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { dataStopReason } from '../../../workloads/apps/core/rollout/data-stop-reason.ts';
 import { stopsAllReplicas } from '../../../workloads/apps/core/rollout/policy.ts';
 import type { Draft } from './draft.ts';

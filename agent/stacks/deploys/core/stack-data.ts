@@ -1,10 +1,10 @@
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { LeftOut } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { ActiveCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
-import { isSystemPath } from '../../../../protocol/system-paths.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
+import { isSystemPath } from '../../../../protocol/workloads/system-paths.ts';
 import { valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';

@@ -1,3 +1,4 @@
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
@@ -5,7 +6,6 @@ import type { DeployRecord } from '../../../../protocol/schemas/stacks/deploy.ts
 import type { StackPart } from '../../../../protocol/schemas/stacks/stack.ts';
 import { isStackOperation, type StackInput } from '../../../../protocol/schemas/stacks/stack-operation.ts';
 import type { DeployState, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import {
   accept,

@@ -1,10 +1,10 @@
 import { appNameOf } from '../../../../protocol/compose/mapping/names.ts';
 import type { Project } from '../../../../protocol/compose/project.ts';
 import { exposedPort } from '../../../../protocol/detect/exposed-port.ts';
-import { OWN_RULES_LABEL } from '../../../../protocol/route-policies.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { OWN_RULES_LABEL } from '../../../../protocol/traffic/route-policies.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 
 /** The registered ports of mail, SSH, DNS, TLS, databases, brokers, FastCGI and debuggers. */
 const NOT_HTTP = new Set([

@@ -32,10 +32,8 @@ function itemsOfSource(source: StackSource, secrets: ReadonlySet<string>): Items
 function latestRollback({ deps, stack }: StackLoader) {
   const deploys = retainedDeploysOf(deps.records, stack);
   const index = deploys.findLastIndex(({ rollbackTo }) => rollbackTo);
-  const [undone, rollback] = [
-    deploys.slice(0, Math.max(0, index)).findLast(({ rollbackTo }) => !rollbackTo),
-    deploys[index],
-  ];
+  const undone = deploys.slice(0, Math.max(0, index)).findLast(({ rollbackTo }) => !rollbackTo);
+  const rollback = deploys[index];
   if (undone === undefined || undone.state === 'failed' || rollback === undefined) return undefined;
   try {
     const [from, to] = [undone, rollback].map(({ operationId }) => sourceOf(readChanges(deps, stack, operationId)));
@@ -59,7 +57,8 @@ export function compareSource(
   const secrets = new Set(
     [...stored.variables, ...wanted.variables].flatMap(({ name, isSecret }) => (isSecret ? name : [])),
   );
-  const [before, after] = [itemsOfSource(stored, secrets), itemsOfSource(wanted, secrets)];
+  const before = itemsOfSource(stored, secrets);
+  const after = itemsOfSource(wanted, secrets);
   // Loading drops the variables that nothing uses any more, although no user has asked for that.
   const isDropped = (key: string) =>
     key.startsWith('variables.') && !after.has(key) && !unset.includes(key.slice('variables.'.length));
@@ -68,7 +67,8 @@ export function compareSource(
   );
   const rollback = sourceChanges.length > 0 ? latestRollback(loader) : undefined;
   if (rollback === undefined) return { sourceChanges };
-  const [from, to] = [itemsOfSource(rollback.from, secrets), itemsOfSource(rollback.to, secrets)];
+  const from = itemsOfSource(rollback.from, secrets);
+  const to = itemsOfSource(rollback.to, secrets);
   const isUndo = sourceChanges.every((key) => after.get(key) === from.get(key) && before.get(key) === to.get(key));
   return { sourceChanges, ...(isUndo && { rolledBackDeploy: rollback.deploy }) };
 }

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { baseName } from '../../../storage/volumes/core/mounts.ts';
@@ -112,7 +112,8 @@ export function checkNeeds(
 export function checkStoredVersion(deps: StacksDeps, command: SpecCommand, actor: Actor): void {
   const { records } = deps;
   const { stack, app: name } = command;
-  const [app, target] = [readApp(records, stack, name), storedVersionOf(command, records)];
+  const app = readApp(records, stack, name);
+  const target = storedVersionOf(command, records);
   if (app === undefined || target === undefined) return;
   const { source, acceptedNeeds = [] } = readableChanges(deps, stack) ?? {};
   if (source?.foreign === undefined || !inventoryOf(records, stack).apps.includes(name)) return;

@@ -2,9 +2,9 @@ import { noticeOf } from '../../../../protocol/compose/notices.ts';
 import { withoutVariables } from '../../../../protocol/compose/source/settings.ts';
 import { hasFiles, type StoredFile, type StoredVariable } from '../../../../protocol/compose/source/stack-source.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { formatVariable } from '../../../../protocol/exported-files.ts';
-import { mayBeSecret } from '../../../../protocol/looks-secret.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { formatVariable } from '../../../../protocol/stacks/exported-files.ts';
+import { mayBeSecret } from '../../../../protocol/stacks/looks-secret.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import {
   type ChangeSet,

@@ -6,7 +6,7 @@ import { replacesFiles } from '../../../../protocol/compose/source/load-source.t
 import { hasFiles } from '../../../../protocol/compose/source/stack-source.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
-import type { SeedItem } from '../../../../protocol/seed-archive.ts';
+import type { SeedItem } from '../../../../protocol/storage/seed-archive.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';

@@ -33,9 +33,11 @@ export async function checkLostVariables(
 ): Promise<StackNotice[]> {
   const { compose = {} } = request;
   const accepted = [...(compose.unset ?? []), ...(loader.saved.settings.unset ?? [])];
-  const [before, now] = [leavesOf(previous), leavesOf(loaded.document)];
+  const before = leavesOf(previous);
+  const now = leavesOf(loaded.document);
   const changed = [...before.keys()].filter((path) => before.get(path) !== now.get(path));
-  const [lost, unknown]: [string[], string[]] = [[], []];
+  const lost: string[] = [];
+  const unknown: string[] = [];
   let loads = 0;
   for (const { name, value, origin, isUsed } of loaded.source.variables) {
     if (value || origin === 'set' || origin === 'file' || !isUsed || accepted.includes(name)) continue;

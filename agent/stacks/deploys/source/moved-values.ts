@@ -1,5 +1,5 @@
 import { hasFiles } from '../../../../protocol/compose/source/stack-source.ts';
-import type { Values } from '../../../../protocol/mask-text.ts';
+import type { Values } from '../../../../protocol/foundation/mask-text.ts';
 import { union } from '../core/inventory.ts';
 import type { PlanRequest } from './plan-request.ts';
 import type { LoadedStack, StackLoader } from './stack-loader.ts';
@@ -45,7 +45,8 @@ export function movedValues(loader: StackLoader, { compose = {} }: PlanRequest, 
     ),
   ].filter(([, value]) => value !== '' && !sent.some((text) => text.includes(value)));
   if (withheld.length === 0) return [];
-  const [before, after] = [hasFiles(stored) ? placesOf(loader.load({})) : () => [], placesOf(loaded)];
+  const before = hasFiles(stored) ? placesOf(loader.load({})) : () => [];
+  const after = placesOf(loaded);
   const isMoved = (name: string, value: string) => {
     const known = new Set(before(name, value));
     return after(name, value).some((place) => !known.has(place));

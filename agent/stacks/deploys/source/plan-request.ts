@@ -3,7 +3,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { StackPlan, StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
-import type { SeedItem } from '../../../../protocol/seed-archive.ts';
+import type { SeedItem } from '../../../../protocol/storage/seed-archive.ts';
 import type { UsedPorts } from '../../../traffic/ingress/core/route-decisions.ts';
 import type { PinnedApp, PinnedDocument, StoredSource } from '../core/change-set.ts';
 import type { Draft } from '../core/draft.ts';

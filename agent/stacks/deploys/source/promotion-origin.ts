@@ -36,7 +36,8 @@ export function readOrigin(deps: StacksDeps, { from, deploy: wanted, fingerprint
   const deploy = wanted === undefined ? currentDeployOf(deps.records, from) : retainedDeploy(deps, from, wanted);
   if (deploy === undefined) throw new ShoalError('not-found', msg('stacks.no-good-deploy', { stack: from }));
   const changes = readChanges(deps, from, deploy.operationId);
-  const [{ source }, document] = [changes, declaredDocumentOf(changes)];
+  const { source } = changes;
+  const document = declaredDocumentOf(changes);
   if (source === undefined || !hasFiles(source)) throw new ShoalError('conflict', msg('sources.none', { stack: from }));
 
   const apps = document.apps.map(({ name, spec, images }) => {

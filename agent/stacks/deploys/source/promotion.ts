@@ -9,7 +9,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { ComposeSource, Promotion } from '../../../../protocol/schemas/stacks/stack-source.ts';
-import { type SeedItem, unpackSeed } from '../../../../protocol/seed-archive.ts';
+import { type SeedItem, unpackSeed } from '../../../../protocol/storage/seed-archive.ts';
 import { seedsOf } from '../../../storage/archives/core/seeds.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
@@ -76,7 +76,8 @@ function directoriesOf(
   { signal }: PlanContext,
 ): DirectoryReader {
   const { from } = origin.promotion;
-  const [own, foreign] = [privateFilesOf(stored), privateFilesOf(origin.source)];
+  const own = privateFilesOf(stored);
+  const foreign = privateFilesOf(origin.source);
   async function* read(id: string, directory: string): AsyncGenerator<SeedItem> {
     for await (const item of unpackSeed(deps.seeds.open(from, id, signal))) {
       const path = posix.relative(

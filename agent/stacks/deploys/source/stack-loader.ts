@@ -11,13 +11,13 @@ import {
 } from '../../../../protocol/compose/source/settings.ts';
 import { hasFiles } from '../../../../protocol/compose/source/stack-source.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { findIllFormed } from '../../../../protocol/find-ill-formed.ts';
+import { findIllFormed } from '../../../../protocol/foundation/find-ill-formed.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { StackDocument, type StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackExport, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { readVolume } from '../../../storage/volumes/core/copies.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';

@@ -8,10 +8,10 @@ import {
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { type StackId, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';

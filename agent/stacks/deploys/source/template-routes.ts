@@ -1,13 +1,13 @@
 import { appNameOf } from '../../../../protocol/compose/mapping/names.ts';
 import { isRouteOf } from '../../../../protocol/compose/mapping/routes.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { routeNameOf } from '../../../../protocol/route-name.ts';
-import { parseRoute, type RouteAddress } from '../../../../protocol/route-syntax.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { TemplateSite } from '../../../../protocol/schemas/stacks/template.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import { withoutScheme } from '../../../../protocol/templates/magic-variables.ts';
 import { mainSitesOf } from '../../../../protocol/templates/main-sites.ts';
+import { routeNameOf } from '../../../../protocol/traffic/route-name.ts';
+import { parseRoute, type RouteAddress } from '../../../../protocol/traffic/route-syntax.ts';
 import { planRoutes } from '../../../traffic/ingress/core/route-decisions.ts';
 import { readIngressSettings } from '../../../traffic/ingress/core/route-table.ts';
 import { originOfName } from '../../../traffic/ingress/core/route-urls.ts';
@@ -71,7 +71,8 @@ export async function planSites(
     ...current.filter((text) => given.includes(text) || routes.includes(text)),
     ...routes.filter((text) => !added.includes(text)),
   ];
-  const [urls, notices] = [new Map<string, string>(), [] as StackNotice[]];
+  const urls = new Map<string, string>();
+  const notices = [] as StackNotice[];
   const settings = readIngressSettings(deps.records);
   for (const { site, chosen } of mains) {
     const { name, service, path = '' } = site;

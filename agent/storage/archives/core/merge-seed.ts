@@ -45,11 +45,15 @@ export function pathsToInspect(base: Entries, next: Entries): Map<string, number
  * @param resetsAccess whether the user's modes and owners replace those in the volume
  */
 export function mergeSeed(sides: Readonly<Record<'base' | 'next' | 'live', Entries>>, resetsAccess = false): SeedMerge {
-  const [base, next, live] = [byPath(sides.base), byPath(sides.next), byPath(sides.live)];
+  const base = byPath(sides.base);
+  const next = byPath(sides.next);
+  const live = byPath(sides.live);
   const merge: SeedMerge = { conflicts: [], written: [], removed: [], emptied: [] };
   const results = new Map<string, SeedEntry>();
   for (const path of new Set([...next.keys(), ...base.keys()])) {
-    const [old, wanted, found] = [base.get(path), next.get(path), live.get(path)];
+    const old = base.get(path);
+    const wanted = next.get(path);
+    const found = live.get(path);
     const isDone = isSame(found, wanted);
     const hasLog = !isDone && live.has(logOf(path)) && !base.has(logOf(path)) && !next.has(logOf(path));
     // The folder may hold files of the app.

@@ -44,7 +44,8 @@ export function diskItemsOf(scan: DiskScan, facts: HostFacts): DiskItem[] {
   const copies = new Map(facts.copies.map((copy) => [copy.dockerName, copy]));
   const users = new Map(engine?.containers.flatMap((each) => each.volumes.map((name) => [name, each] as const)));
   const volumes = scan.volumes.map((volume): DiskItem => {
-    const [copy, user] = [copies.get(volume.name), users.get(volume.name)];
+    const copy = copies.get(volume.name);
+    const user = users.get(volume.name);
     const item = { ...volume, automaticBytes: 0 };
     if (copy !== undefined) return copyItem(volume, copy, facts.records);
     if (volume.name.startsWith(TEMPORARY_PREFIX))

@@ -1,6 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { ActiveCopy, StandbyCopy } from '../../../../protocol/schemas/storage/volume.ts';
-import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
+import { failoverDelaysMs } from '../../../../protocol/storage/standby-age.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { copiesOf, currentCopy, readVolume } from '../../volumes/core/copies.ts';
 import { linkedVolumes, usesOfAll } from '../../volumes/core/mounts.ts';

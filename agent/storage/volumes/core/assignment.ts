@@ -1,5 +1,5 @@
 import type { CopyFacts, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { copiesOf, currentCopy, generationOf, readVolume, runningOperationOf, volumeWrite } from './copies.ts';
 import { changeCopies } from './copy-writes.ts';

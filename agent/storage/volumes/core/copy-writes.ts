@@ -7,6 +7,8 @@
  * 3. Only a copy's own host retires it, and an active copy is otherwise deleted only by a user.
  * 4. A change starts from the record in the view, never from the caller's older value. If its state does not allow it, nothing is written.
  */
+
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import type { DatabaseContents } from '../../../../protocol/schemas/data/database.ts';
 import {
@@ -16,7 +18,6 @@ import {
   type StandbyCopy,
   type VolumeCopy,
 } from '../../../../protocol/schemas/storage/volume.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { type CopyRef, copiesOf, copyKey, currentCopy, generationOf, labelOf, originOf } from './copies.ts';

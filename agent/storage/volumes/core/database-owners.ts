@@ -1,5 +1,6 @@
 import Type from 'typebox';
-import { dataPathOf, majorVersionOf } from '../../../../protocol/database-engines.ts';
+import { dataPathOf, majorVersionOf } from '../../../../protocol/data/database-engines.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import {
   type DatabaseContents,
@@ -15,7 +16,6 @@ import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { CopyId } from '../../../../protocol/schemas/storage/old-copy.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { lockHolderOf } from '../../../foundation/operations/core/locks.ts';
 import { operationType } from '../../../foundation/operations/core/operation-type.ts';

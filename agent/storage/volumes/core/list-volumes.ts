@@ -1,9 +1,9 @@
-import { isStillResponding } from '../../../../protocol/container-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, toDetail } from '../../../../protocol/messages/message.ts';
 import type { HostFault } from '../../../../protocol/schemas/foundation/health.ts';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
+import { isStillResponding } from '../../../../protocol/workloads/container-status.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { volumeRecords } from '../records.ts';

@@ -5,7 +5,7 @@ import { REFUSAL_DETAIL_MAX } from '../../../../protocol/schemas/foundation/oper
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
 import {

@@ -1,8 +1,8 @@
-import { extrasOf, fromAllContainers } from '../../../../protocol/extra-containers.ts';
-import { isActive, isJob } from '../../../../protocol/run-state.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version, VersionSpec, VolumeSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
+import { extrasOf, fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
+import { isActive, isJob } from '../../../../protocol/workloads/run-state.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { mountPointsOf, pathParts } from '../../../workloads/apps/core/file-paths.ts';

@@ -5,9 +5,10 @@
  * - Its host had not, because it was down or cut off. It stays active, and is a *second history*: it may have writes that the current
  *   copy lacks. It never expires, and it is a problem until a user decides.
  */
+
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import type { OldCopy } from '../../../../protocol/schemas/storage/old-copy.ts';
 import type { ActiveCopy, CopyFacts, VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { copyRecords } from '../records.ts';

@@ -1,9 +1,9 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import { fullName, parseImageReference } from '../../../../protocol/image-reference.ts';
+import { fullName, parseImageReference } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { isSystemPath } from '../../../../protocol/system-paths.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
+import { isSystemPath } from '../../../../protocol/workloads/system-paths.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';

@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { extrasWithPointers } from '../../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { extrasWithPointers } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';

@@ -1,8 +1,8 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { standbyIntervalsMs } from '../../../../protocol/schemas/storage/standby-settings.ts';
 import type { StandbyCopy, VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
-import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { failoverDelaysMs } from '../../../../protocol/storage/standby-age.ts';
+import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { fullMembersOf } from '../../../foundation/hosts/core/worker-rules.ts';
 import { copiesOf, currentCopy, originOf, readVolume, runningMoveOf } from './copies.ts';

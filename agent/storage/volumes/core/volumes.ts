@@ -2,7 +2,7 @@ import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
 import {
   type CatalogView,
   type DecideContext,

@@ -1,8 +1,8 @@
-import { extrasOf } from '../../../../protocol/extra-containers.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { WorkerAssignment } from '../../../../protocol/schemas/foundation/worker.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { extrasOf } from '../../../../protocol/workloads/extra-containers.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { activeMember } from '../../../foundation/hosts/core/members.ts';

@@ -2,7 +2,7 @@ import { constants, createReadStream } from 'node:fs';
 import { open, readlink, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { SeedEntry } from '../../../../protocol/schemas/storage/seed.ts';
-import { sha256Of } from '../../../../protocol/seed-archive.ts';
+import { sha256Of } from '../../../../protocol/storage/seed-archive.ts';
 import { undefinedIfMissing } from '../../../foundation/lib/local-files.ts';
 
 /** Refers to a file without opening it, which could have effects on a device (open(2)). Node.js has no constant for it. */

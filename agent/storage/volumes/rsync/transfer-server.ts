@@ -62,7 +62,8 @@ export class TransferServer {
   acceptorOf(ticket: string) {
     const admission = this.#admissions.get(ticket.split('.')[1] ?? '');
     if (admission === undefined) return undefined;
-    const [given, issued] = [Buffer.from(ticket), Buffer.from(formatTicket(admission.ticket))];
+    const given = Buffer.from(ticket);
+    const issued = Buffer.from(formatTicket(admission.ticket));
     if (given.length !== issued.length || !timingSafeEqual(given, issued)) return undefined;
     return (channel: Channel, connection: Duplex) => {
       const isAdmitted = this.#admissions.has(admission.ticket.id) && admission.sockets.size < CONNECTIONS_MAX;

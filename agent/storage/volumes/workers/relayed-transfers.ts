@@ -39,7 +39,8 @@ export function serveRelayedTransfers({ calls, volumeFiles }: VolumesContext): v
 
 /** Lets each direction of a stream end by itself, which rsync's connections need. */
 function halfClosable(stream: Duplex): Duplex {
-  const [input, output] = [receiveBytes(stream.on('error', ignore)), new PassThrough()];
+  const input = receiveBytes(stream.on('error', ignore));
+  const output = new PassThrough();
   const sent = sendBytes(stream, output);
   const discardRest = async () => {
     while (!(await input.next()).done);

@@ -1,6 +1,6 @@
 import Type from 'typebox';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { Bytes } from '../../../../protocol/schemas/foundation/common.ts';

@@ -1,7 +1,7 @@
 import { type Duplex, PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { type Bytes, ignore, receiveBytes, sendBytes } from '../../../foundation/mesh/byte-streams.ts';
 import { encodeJson } from '../../../foundation/mesh/codec/json.ts';
@@ -52,7 +52,8 @@ export class StepServer {
     if (handle === undefined) throw new ShoalError('conflict', msg('worker-data.old-release', { host }));
     const reader = new ByteReader(receiveBytes(stream));
     const messages = new PassThrough();
-    let [hasResult, nextReportMs] = [false, 0];
+    let hasResult = false;
+    let nextReportMs = 0;
     const respond = (result: unknown) => {
       if (!hasResult) messages.write(framed(encodeJson({ result })));
       hasResult = true;

@@ -13,7 +13,9 @@ import { LARGEST_DISK_BYTES } from '../../../foundation/hosts/core/trusted-recor
 import { gatedCodec } from '../../../foundation/mesh/worker/input-gate.ts';
 import { defineStep } from './step-client.ts';
 
-const [nothing, flag, text] = [Type.Null(), Type.Boolean(), Type.String()];
+const nothing = Type.Null();
+const flag = Type.Boolean();
+const text = Type.String();
 const texts = Type.Array(text);
 const onVolume = <Fields extends Type.TProperties>(fields: Fields) => Type.Object({ dockerName: text, ...fields });
 export const Copies = Type.Array(CopyFacts);

@@ -1,10 +1,10 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { ContainerIdSchema, OperationIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
 import { CopyFacts } from '../../../../protocol/schemas/storage/volume.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { diskCapacityOf } from '../../../foundation/hosts/core/trusted-record.ts';
 import { assignmentRecords } from '../../../foundation/hosts/records.ts';

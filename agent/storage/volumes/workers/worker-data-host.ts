@@ -1,5 +1,5 @@
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { SeedEntry } from '../../../../protocol/schemas/storage/seed.ts';
@@ -90,7 +90,8 @@ export function workerDataHost(context: VolumesContext, copyRecorder: CopyRecord
     async inspect(dockerName, sizesByPath, signal) {
       const sizes = [...sizesByPath].map(([path, all]): [string, number[]] => [path, [...all]]);
       using step = await client.open(steps.inspect, { dockerName, sizes }, signal);
-      const [reader, entries] = [new ByteReader(step.output()), new Map<string, SeedEntry>()];
+      const reader = new ByteReader(step.output());
+      const entries = new Map<string, SeedEntry>();
       for (let length = 0; entries.size < step.result; ) {
         const entry = await readMessage(reader, entryCodec, RESPONSE_BYTES_MAX);
         length += entry.path.length + entry.content.length;

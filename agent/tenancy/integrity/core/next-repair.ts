@@ -1,6 +1,6 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isActive } from '../../../../protocol/run-state.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { isActive } from '../../../../protocol/workloads/run-state.ts';
 import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
 import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';

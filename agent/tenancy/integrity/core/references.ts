@@ -1,10 +1,10 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import { imagesOf } from '../../../../protocol/extra-containers.ts';
-import { parseResolvedImage } from '../../../../protocol/image-reference.ts';
+import { parseResolvedImage } from '../../../../protocol/images/image-reference.ts';
 import type { VolumeDeletion } from '../../../../protocol/schemas/storage/volume-deletion.ts';
 import type { DanglingReference } from '../../../../protocol/schemas/tenancy/dangling-reference.ts';
 import { DEFAULT_NETWORK } from '../../../../protocol/schemas/traffic/network.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { imagesOf } from '../../../../protocol/workloads/extra-containers.ts';
 import type { RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { clusterRecords } from '../../../foundation/hosts/records.ts';

@@ -1,5 +1,5 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
-import { namespaceOf } from '../../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Quota } from '../../../../protocol/schemas/tenancy/quota.ts';
 import type { OwnedKind } from '../../../../protocol/schemas/tenancy/team.ts';
@@ -59,7 +59,8 @@ function growthAt(before: CatalogView, after: CatalogView, key: string): Growth 
     return isMoved ? growthIn(after, owner.kind, owner.name) : undefined;
   }
   if (manifestRecords.owns(key)) {
-    const [was, manifest] = [before.get(key), after.get(key)];
+    const was = before.get(key);
+    const manifest = after.get(key);
     if (manifest === undefined || (was !== undefined && was.unneededSince === undefined)) return undefined;
     const namespace = namespaceOf(manifest.repository);
     return countedIn(namespace, [manifest]).length > 0 ? growthIn(after, 'namespace', namespace) : undefined;
@@ -67,7 +68,8 @@ function growthAt(before: CatalogView, after: CatalogView, key: string): Growth 
   const run = runRecords.owns(key) ? after.get(key) : undefined;
   const appKey = run === undefined ? key : appRecords.key(run.stack, run.app);
   if (!appRecords.owns(appKey)) return undefined;
-  const [was, app] = [before.get(appKey), after.get(appKey)];
+  const was = before.get(appKey);
+  const app = after.get(appKey);
   const growth = app && growthIn(after, 'stack', app.stack);
   if (app === undefined || growth === undefined || !hasGrown(appDemand(before, was), appDemand(after, app)))
     return undefined;
@@ -151,7 +153,8 @@ export function exceededQuotas(
     usedBy(before, owned(before), field),
     usedBy(after, owned(after), field),
   ]);
-  const [used, wanted] = [stacksDemand(before, owned(before)), stacksDemand(after, owned(after))];
+  const used = stacksDemand(before, owned(before));
+  const wanted = stacksDemand(after, owned(after));
   const lacksMemoryLimit = quota.memoryBytes !== undefined && wanted.withoutMemoryLimit > used.withoutMemoryLimit;
   const lacksCpuLimit = quota.cpuMilli !== undefined && wanted.withoutCpuLimit > used.withoutCpuLimit;
   return [
@@ -173,7 +176,8 @@ function refuseResources(
     .find((each) => each !== undefined);
   const { team, volumeBytes } = quota;
   if (refusal !== undefined || volumeBytes === undefined) return refusal;
-  const [[usedBytes], [count, countAfter]] = [measure('volumeBytes'), measure('volumes')];
+  const [usedBytes] = measure('volumeBytes');
+  const [count, countAfter] = measure('volumes');
   if (usedBytes < volumeBytes || countAfter <= count) return undefined;
   return refuse(
     'quota-exceeded',

@@ -1,8 +1,8 @@
-import { extrasOf } from '../../../../protocol/extra-containers.ts';
-import { reservationOf } from '../../../../protocol/memory.ts';
-import { peakOf, replicaCpuLimitOf } from '../../../../protocol/replica-resources.ts';
-import { isActive, isJob } from '../../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import { extrasOf } from '../../../../protocol/workloads/extra-containers.ts';
+import { reservationOf } from '../../../../protocol/workloads/memory.ts';
+import { peakOf, replicaCpuLimitOf } from '../../../../protocol/workloads/replica-resources.ts';
+import { isActive, isJob } from '../../../../protocol/workloads/run-state.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { runsOf } from '../../../workloads/apps/core/runs.ts';

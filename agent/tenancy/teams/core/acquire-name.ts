@@ -1,9 +1,9 @@
-import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { AccessAction } from '../../../../protocol/foundation/actions.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { OwnerRecord } from '../../../../protocol/schemas/tenancy/team.ts';
 import { teamLimits } from '../../../../protocol/schemas/tenancy/team-requests.ts';
-import type { AcquirableKind } from '../../../../protocol/team-values.ts';
+import type { AcquirableKind } from '../../../../protocol/tenancy/team-values.ts';
 import { may, ownerOf, teamOfRecord } from '../../../foundation/access/core/access.ts';
 import { roleAllows } from '../../../foundation/access/core/roles.ts';
 import { ownerRecords, teamRecords } from '../../../foundation/access/records.ts';

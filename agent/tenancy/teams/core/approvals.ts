@@ -1,7 +1,7 @@
-import { APPROVAL_FIELD } from '../../../../protocol/approvals.ts';
+import { APPROVAL_FIELD } from '../../../../protocol/foundation/approvals.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Approval, ApprovalRevocation } from '../../../../protocol/schemas/tenancy/team-requests.ts';
-import { includesPrivilege, isPrivilege } from '../../../../protocol/team-values.ts';
+import { includesPrivilege, isPrivilege } from '../../../../protocol/tenancy/team-values.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';

@@ -1,8 +1,8 @@
-import type { ContainerOptions } from '../../../../protocol/container-options.ts';
-import { extrasWithPointers } from '../../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { formatBytes, parseBytes } from '../../../../protocol/units.ts';
+import type { ContainerOptions } from '../../../../protocol/workloads/container-options.ts';
+import { extrasWithPointers } from '../../../../protocol/workloads/extra-containers.ts';
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
 const PIDS_MAX = 16_384;

@@ -1,10 +1,10 @@
+import type { ForkLimit } from '../../../../protocol/data/fork-limits.ts';
 import type { FieldError } from '../../../../protocol/errors.ts';
-import { extrasWithPointers } from '../../../../protocol/extra-containers.ts';
-import type { ForkLimit } from '../../../../protocol/fork-limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import type { Privilege } from '../../../../protocol/team-values.ts';
+import type { Privilege } from '../../../../protocol/tenancy/team-values.ts';
+import { extrasWithPointers } from '../../../../protocol/workloads/extra-containers.ts';
 import { type CatalogView, type Refused, refuse, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { isHarmlessBind } from '../../../stacks/deploys/core/fork-document.ts';
 import { isPreviewNetwork } from '../../../stacks/deploys/core/preview-names.ts';

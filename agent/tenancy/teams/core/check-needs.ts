@@ -3,11 +3,11 @@
  * The role of the sender decides only what happens otherwise: a mesh admin is asked, and everyone else is refused.
  */
 
-import { approvalLimits } from '../../../../protocol/approvals.ts';
+import { approvalLimits } from '../../../../protocol/foundation/approvals.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { Approval } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { GuardContext } from '../../../foundation/catalog/core/command.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';

@@ -9,7 +9,6 @@
  * has reached a deployment in any other way is refused. A container that exists is not checked again.
  */
 
-import { PROGRAM_SETTINGS, programSettingsOf } from '../../../../protocol/host-programs.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Confinement } from '../../../../protocol/schemas/workloads/confinement.ts';
 import type { ResolvedSpec, Version } from '../../../../protocol/schemas/workloads/version.ts';
@@ -18,7 +17,8 @@ import {
   includesPrivilege,
   isNamedPrivilege,
   type Privilege,
-} from '../../../../protocol/team-values.ts';
+} from '../../../../protocol/tenancy/team-values.ts';
+import { PROGRAM_SETTINGS, programSettingsOf } from '../../../../protocol/workloads/host-programs.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';

@@ -6,7 +6,6 @@
  * - Whatever reduces, stops or removes is no gain. Nor is what controllers do, such as replacing a lost replica.
  */
 
-import { isActive, isJob } from '../../../../protocol/run-state.ts';
 import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import {
   type AppOperationRecord,
@@ -19,6 +18,7 @@ import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.t
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { isActive, isJob } from '../../../../protocol/workloads/run-state.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import type { RecordKey } from '../../../foundation/catalog/core/record-kind.ts';

@@ -1,11 +1,11 @@
-import { isActive, isJob } from '../../../../protocol/run-state.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Grant, GrantUse } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
-import { includesOnAllHosts, includesPrivilege, type Privilege } from '../../../../protocol/team-values.ts';
+import { includesOnAllHosts, includesPrivilege, type Privilege } from '../../../../protocol/tenancy/team-values.ts';
+import { isActive, isJob } from '../../../../protocol/workloads/run-state.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { buildRecords } from '../../../stacks/builds/records.ts';
 import { liveRoutes } from '../../../traffic/ingress/core/live-routes.ts';

@@ -1,15 +1,15 @@
-import { isGrantable, isPlainPath, withoutTrailingSlash } from '../../../../protocol/host-grants.ts';
+import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/foundation/private-cluster.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import { isGrantable, isPlainPath, withoutTrailingSlash } from '../../../../protocol/tenancy/host-grants.ts';
 import {
   includesOnAllHosts,
   includesPrivilege,
   isNamedPrivilege,
   type Privilege,
   pathOfPrivilege,
-} from '../../../../protocol/team-values.ts';
+} from '../../../../protocol/tenancy/team-values.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
 import { type CatalogView, type Refused, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';

@@ -1,4 +1,4 @@
-import { namespaceOf, parseResolvedImage } from '../../../../protocol/image-reference.ts';
+import { namespaceOf, parseResolvedImage } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { may, ownerOf } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';

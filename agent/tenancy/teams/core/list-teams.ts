@@ -1,5 +1,5 @@
+import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/foundation/private-cluster.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
 import type { Team } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import { listOwners, ownerOf } from '../../../foundation/access/core/access.ts';
 import { allowListField } from '../../../foundation/access/core/allow-lists.ts';

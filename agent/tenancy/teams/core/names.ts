@@ -1,10 +1,10 @@
 import { projectNameOf } from '../../../../protocol/compose/mapping/names.ts';
-import { namespaceOf, upstreamOf } from '../../../../protocol/image-reference.ts';
-import { isName } from '../../../../protocol/names.ts';
-import { isDnsName } from '../../../../protocol/route-syntax.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
+import { namespaceOf, upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import type { OwnedKind, OwnerRecord, Ownership } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { DeletedStack } from '../../../../protocol/schemas/tenancy/team-requests.ts';
-import type { AcquirableKind } from '../../../../protocol/team-values.ts';
+import type { AcquirableKind } from '../../../../protocol/tenancy/team-values.ts';
+import { isDnsName } from '../../../../protocol/traffic/route-syntax.ts';
 import {
   historyStartOf,
   listOwners,

@@ -3,15 +3,20 @@
  * allowing one host path does not allow another. This file and `route-needs.ts` are the only ones that know what counts as a need.
  */
 
-import { optionsWhere } from '../../../../protocol/container-options.ts';
-import { extrasWithPointers, imagesOf } from '../../../../protocol/extra-containers.ts';
-import { GPU_VARIABLE, hasGpuVariable, privilegeOfBind, privilegeOfDevice } from '../../../../protocol/host-grants.ts';
-import { parseImageReference, parseResolvedImage } from '../../../../protocol/image-reference.ts';
+import { parseImageReference, parseResolvedImage } from '../../../../protocol/images/image-reference.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import type { NetworkRecord } from '../../../../protocol/schemas/traffic/network.ts';
 import type { ExtraSpec, Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import type { Privilege } from '../../../../protocol/team-values.ts';
+import {
+  GPU_VARIABLE,
+  hasGpuVariable,
+  privilegeOfBind,
+  privilegeOfDevice,
+} from '../../../../protocol/tenancy/host-grants.ts';
+import type { Privilege } from '../../../../protocol/tenancy/team-values.ts';
+import { optionsWhere } from '../../../../protocol/workloads/container-options.ts';
+import { extrasWithPointers, imagesOf } from '../../../../protocol/workloads/extra-containers.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { firstNameOf, projectOfStack, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { type CatalogView, type Refused, refuse, refuseField } from '../../../foundation/catalog/core/verdict.ts';

@@ -4,7 +4,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { AdmitCommand } from '../../../../protocol/schemas/foundation/admission.ts';
 import type { TokenRecord } from '../../../../protocol/schemas/foundation/join-token.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { includesOnAllHosts, includesPrivilege } from '../../../../protocol/team-values.ts';
+import { includesOnAllHosts, includesPrivilege } from '../../../../protocol/tenancy/team-values.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { type CatalogView, type Refused, refuse } from '../../../foundation/catalog/core/verdict.ts';
 import { workerNameOf } from '../../../foundation/hosts/core/admission.ts';

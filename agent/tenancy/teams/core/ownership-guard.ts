@@ -1,5 +1,5 @@
+import { privateSelector } from '../../../../protocol/foundation/private-cluster.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { privateSelector } from '../../../../protocol/private-cluster.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { AnyCommand, CommandGuard } from '../../../foundation/catalog/core/command.ts';
 import {

@@ -1,6 +1,6 @@
+import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/foundation/private-cluster.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';

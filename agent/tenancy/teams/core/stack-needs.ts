@@ -1,8 +1,8 @@
 /** Lists the needs of a whole stack, for the sources and the actors that a user has not given them. */
 
-import { programSettingsOf } from '../../../../protocol/host-programs.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
+import { programSettingsOf } from '../../../../protocol/workloads/host-programs.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';

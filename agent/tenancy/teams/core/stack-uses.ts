@@ -1,7 +1,7 @@
 /** What a stack uses outside itself. */
 
-import { imagesOf } from '../../../../protocol/extra-containers.ts';
-import { namespaceOf, parseResolvedImage } from '../../../../protocol/image-reference.ts';
+import { namespaceOf, parseResolvedImage } from '../../../../protocol/images/image-reference.ts';
+import { imagesOf } from '../../../../protocol/workloads/extra-containers.ts';
 import { may } from '../../../foundation/access/core/access.ts';
 import { TEAMLESS_PUSH } from '../../../foundation/access/core/push-actors.ts';
 import type { KeyPrefix } from '../../../foundation/catalog/core/record-kind.ts';

@@ -1,8 +1,8 @@
+import { cacheNamespace } from '../../../../protocol/images/upstream-cache.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Membership, TeamRecord } from '../../../../protocol/schemas/tenancy/team.ts';
 import { teamLimits } from '../../../../protocol/schemas/tenancy/team-requests.ts';
-import { cacheNamespace } from '../../../../protocol/upstream-cache.ts';
 import { findUser, isCurrentMembership } from '../../../foundation/access/core/users.ts';
 import { membershipRecords, teamRecords } from '../../../foundation/access/records.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';

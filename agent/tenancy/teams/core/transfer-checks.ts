@@ -1,8 +1,8 @@
-import { namespaceOf, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { namespaceOf, upstreamOf } from '../../../../protocol/images/image-reference.ts';
+import { parseCachedName } from '../../../../protocol/images/upstream-cache.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { notificationChannels } from '../../../../protocol/schemas/health/notification.ts';
 import { upstreams } from '../../../../protocol/schemas/images/upstream.ts';
-import { parseCachedName } from '../../../../protocol/upstream-cache.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { allowListOf } from '../../../foundation/access/core/allow-lists.ts';
 import { findUser } from '../../../foundation/access/core/users.ts';

@@ -1,4 +1,4 @@
-import { namespaceOf } from '../../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../../protocol/images/image-reference.ts';
 import type { OwnedKind } from '../../../../protocol/schemas/tenancy/team.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { projectOfStack } from '../../../foundation/catalog/core/stack-id.ts';

@@ -1,6 +1,6 @@
+import { privateSelector } from '../../../../protocol/foundation/private-cluster.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { privateSelector } from '../../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { OwnedKind } from '../../../../protocol/schemas/tenancy/team.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/foundation/private-cluster.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { meshResource } from '../../../foundation/catalog/core/permission.ts';
 import { run } from '../../../foundation/http/command.ts';

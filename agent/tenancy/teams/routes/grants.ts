@@ -1,6 +1,5 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { withoutTrailingSlash } from '../../../../protocol/host-grants.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
@@ -12,6 +11,7 @@ import {
   GrantUse,
   PrivilegeSchema,
 } from '../../../../protocol/schemas/tenancy/team-requests.ts';
+import { withoutTrailingSlash } from '../../../../protocol/tenancy/host-grants.ts';
 import { actorOf, run } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { ref } from '../../../foundation/http/schemas.ts';

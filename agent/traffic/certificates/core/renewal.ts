@@ -20,7 +20,8 @@ const HANDOVER_MS = 7 * DAY_MS;
 
 /** Returns the time at two thirds of a certificate's lifetime. It is at least an hour after issuance, whatever dates the server set. */
 export function renewAtMs({ notBefore, notAfter, issuedAt }: IssuedRecord): number {
-  const [startMs, endMs] = [Date.parse(notBefore), Date.parse(notAfter)];
+  const startMs = Date.parse(notBefore);
+  const endMs = Date.parse(notAfter);
   return Math.max(startMs + Math.round(((endMs - startMs) * 2) / 3), Date.parse(issuedAt) + HOUR_MS);
 }
 

@@ -1,4 +1,4 @@
-import { isUnderLocalhost } from '../../../../protocol/localhost.ts';
+import { isUnderLocalhost } from '../../../../protocol/foundation/localhost.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { type CertificateWarning, certificateLimits } from '../../../../protocol/schemas/traffic/certificate.ts';
 import { automaticFor, type Inventory, isExpired, uploadFor } from './inventory.ts';
@@ -12,7 +12,8 @@ const OVERDUE_MS = 3_600_000;
 export function whyNotOrdered(inventory: Inventory, name: string): Message | undefined {
   if (!isPublicName(name, inventory.acme?.directory)) return msg('certificates.private-name');
   if (!isWildcard(name) || dnsZoneOf(inventory, name) || orderOf(inventory, name)) return undefined;
-  const [domain, dnsZone] = [baseNameOf(name), inventory.dnsZones[0]?.name];
+  const domain = baseNameOf(name);
+  const dnsZone = inventory.dnsZones[0]?.name;
   if (dnsZone === undefined) return msg('certificates.wildcard-needs-dns-zone', { domain });
   return msg('certificates.wildcard-needs-cname', { domain, dnsZone });
 }

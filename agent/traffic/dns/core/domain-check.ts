@@ -1,4 +1,4 @@
-import { contains } from '../../../../protocol/ipv4.ts';
+import { contains } from '../../../../protocol/foundation/ipv4.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { DOMAIN_DETAIL_LENGTH, type DomainCheck } from '../../../../protocol/schemas/traffic/domain-check.ts';
 import { isPrivateIp } from '../../../foundation/lib/core/is-private-ip.ts';
@@ -53,7 +53,8 @@ function recordsOf({
   if (zone !== undefined) return [];
   if (alias !== undefined && !isApex) return [{ type: 'CNAME', name, value: alias }];
   const wanted = wantedAddresses(hosts);
-  const [ipv4, ipv6] = [wanted.filter((each) => !isIpv6(each)), wanted.filter(isIpv6)];
+  const ipv4 = wanted.filter((each) => !isIpv6(each));
+  const ipv6 = wanted.filter(isIpv6);
   if (floatingAddress !== undefined && (!isPrivateIp(floatingAddress) || ipv4.every(isPrivateIp)))
     return [{ type: 'A', name, value: floatingAddress }];
   return [

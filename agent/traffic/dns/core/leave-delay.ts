@@ -1,6 +1,6 @@
-import { DNS_TTL_SECONDS } from '../../../../protocol/dns-ttl.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns-zone.ts';
+import { DNS_TTL_SECONDS } from '../../../../protocol/traffic/dns-ttl.ts';
 import { type DnsHost, offeredHosts } from './wanted-addresses.ts';
 
 /** The TTL, plus the time that an address takes to leave all name servers. Cloudflare's shortest TTL is 60 s. */

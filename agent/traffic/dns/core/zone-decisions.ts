@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isDnsName } from '../../../../protocol/route-syntax.ts';
 import type { DnsZoneRecord, DnsZoneValues } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import { ingress } from '../../../../protocol/schemas/traffic/ingress.ts';
+import { isDnsName } from '../../../../protocol/traffic/route-syntax.ts';
 import { readSetting } from '../../../foundation/catalog/core/resource-records.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';

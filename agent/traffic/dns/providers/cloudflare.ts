@@ -65,7 +65,8 @@ export function cloudflare(
   }
 
   async function readRecords(token: string, zone: { id: string; name: string }, signal: AbortSignal) {
-    const [found, totals] = [new Map<string, ZoneEntry>(), new Set<number>()];
+    const found = new Map<string, ZoneEntry>();
+    const totals = new Set<number>();
     for (let page = 1; page <= PAGES_MAX; page++) {
       const path = `/zones/${zone.id}/dns_records?per_page=${PAGE_ITEMS}&page=${page}`;
       const { result, result_info } = await send(token, path, Page, signal);
@@ -98,7 +99,8 @@ export function cloudflare(
 }
 
 function entryOf({ id, name, type, content = '', proxied, comment }: Static<typeof Page>['result'][number]): ZoneEntry {
-  const [value, proof] = [content.replace(/^"|"$/g, ''), parseProof(comment ?? '')];
+  const value = content.replace(/^"|"$/g, '');
+  const proof = parseProof(comment ?? '');
   const owner = proof?.value === value ? proof.owner : undefined;
   return { id, name: name.toLowerCase(), type, value, owner, isProxied: proxied };
 }

@@ -65,7 +65,8 @@ export function createProviderZones({ cipher, clock, dnsProvider, meshId, view, 
 
     /** Deletes the records that this mesh has created in a zone. */
     async deleteRecords(record: DnsZoneRecord, signal: AbortSignal): Promise<void> {
-      const [zone, zones] = [record.name, readDnsZones(catalog)];
+      const zone = record.name;
+      const zones = readDnsZones(catalog);
       if (!view.conditions().majority) throw new ShoalError('not-ready', msg('dns-sync.no-majority'));
       const isInZone = (name: string) => dnsZoneOf(zones, name)?.name === zone;
       await write(storedAccessOf(cipher, record), { zone, challenges: [] }, isInZone, signal);

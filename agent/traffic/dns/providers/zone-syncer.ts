@@ -151,7 +151,8 @@ export class ZoneSyncer {
 
   /** Returns the unused names that are due for deletion, and since when each has been unused. */
   #unusedOf(zone: string, unused: readonly NameChange[], last: Attempt | undefined) {
-    const [zones, nowMs] = [readDnsZones(catalogViewOf(this.#deps.catalog)), this.#deps.clock.monotonicMs()];
+    const zones = readDnsZones(catalogViewOf(this.#deps.catalog));
+    const nowMs = this.#deps.clock.monotonicMs();
     // A late attempt means that this member has been without a majority, so the time starts again.
     const known = last !== undefined && nowMs < last.untilMs + RECHECK_MS / 2 ? last.unusedSinceMs : undefined;
     const own = unused.filter(({ name }) => dnsZoneOf(zones, name)?.name === zone);

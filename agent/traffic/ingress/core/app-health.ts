@@ -1,8 +1,8 @@
-import { countReadyReplicas, staleReason } from '../../../../protocol/container-status.ts';
-import { countFinished } from '../../../../protocol/ended-replicas.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { AppHealth, Health, HostFault } from '../../../../protocol/schemas/foundation/health.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { countReadyReplicas, staleReason } from '../../../../protocol/workloads/container-status.ts';
+import { countFinished } from '../../../../protocol/workloads/ended-replicas.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 
 type Replica = Omit<PlacedContainer, 'hostLostMs'> & { readonly hostFault?: HostFault | undefined };

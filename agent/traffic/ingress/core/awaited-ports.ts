@@ -1,6 +1,6 @@
-import { isAwaitedRoute } from '../../../../protocol/route-ports.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
+import { isAwaitedRoute } from '../../../../protocol/traffic/route-ports.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';

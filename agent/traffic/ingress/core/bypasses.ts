@@ -1,16 +1,16 @@
-import { overlaps } from '../../../../protocol/ipv4.ts';
+import { overlaps } from '../../../../protocol/foundation/ipv4.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import { DEFAULT_NETWORK_RANGE } from '../../../../protocol/schemas/traffic/network.ts';
+import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
+import { accessRules, type RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import {
   isWithin,
   keepsOwnRule,
   OWN_RULES_LABEL,
   type OwnRuleKind,
   policyPathOf,
-} from '../../../../protocol/route-policies.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
-import { DEFAULT_NETWORK_RANGE } from '../../../../protocol/schemas/traffic/network.ts';
-import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
-import { accessRules, type RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+} from '../../../../protocol/traffic/route-policies.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { networkSettingsRecord } from '../../../foundation/hosts/records.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
@@ -54,7 +54,8 @@ function reaches(other: RouteRecord, { stack, app, targetPort }: Target): boolea
 }
 
 function avoids(other: RouteRecord, route: RouteRecord, policy: RoutePolicy): boolean {
-  const [guarded, reachable] = [appPathOf(route, policy), appPathOf(other)];
+  const guarded = appPathOf(route, policy);
+  const reachable = appPathOf(other);
   if (!isWithin(guarded, reachable) && !isWithin(reachable, guarded)) return false;
   const shared = guarded.length > reachable.length ? guarded : reachable;
   const covering = policiesOf(other).filter((each) => isWithin(shared, appPathOf(other, each)));

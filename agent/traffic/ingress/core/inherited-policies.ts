@@ -1,7 +1,7 @@
-import { isWithin, policyPathOf, ruleNamesOf } from '../../../../protocol/route-policies.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import { hasAccessRule, policyLimits, type RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import { isWithin, policyPathOf, ruleNamesOf } from '../../../../protocol/traffic/route-policies.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 
 const CLOSED: readonly RoutePolicy[] = [{ deny: ['0.0.0.0/0', '::/0'] }];

@@ -26,7 +26,8 @@ export function isDownForPortChange(
     const { entrypoint = [], command = [], env = {} } = readVersion(view, record, number)?.spec ?? {};
     return new Set([...entrypoint, ...command, ...Object.entries(env).map((pair) => pair.join('='))]);
   };
-  const [before, after] = [settingsOf(deployment.rollout.from.version), settingsOf(version)];
+  const before = settingsOf(deployment.rollout.from.version);
+  const after = settingsOf(version);
   if (namesPort(after.difference(before), closed)) return false;
   return (
     namesPort(before.difference(after), closed) ||

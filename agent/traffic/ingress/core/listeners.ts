@@ -1,5 +1,5 @@
-import { isAddressRange } from '../../../../protocol/address-range.ts';
-import { isDnsName } from '../../../../protocol/route-syntax.ts';
+import { isAddressRange } from '../../../../protocol/traffic/address-range.ts';
+import { isDnsName } from '../../../../protocol/traffic/route-syntax.ts';
 import type { ProxyPassthrough, ProxyState } from './proxy-state.ts';
 
 /** The part of a host's network that decides which listeners nginx can bind. */
@@ -29,7 +29,8 @@ const HTTPS_PORT = 443;
 /** TCP keep-alive ends the connections of vanished clients on routes without a timeout. */
 const SOCKET_OPTIONS = 'backlog=4096 so_keepalive=5m:1m:5';
 /** Sockets in the directory `sockets`, which is the workers' working directory. */
-const [TERMINATE_SOCKET, PASS_SOCKET] = ['tls.sock', 'passthrough.sock'];
+const TERMINATE_SOCKET = 'tls.sock';
+const PASS_SOCKET = 'passthrough.sock';
 /** Adds the locations that limit bodies of unknown length. See nginx/locations.lua. */
 const BODY_LOCATIONS = 'include body-limits.conf;\n';
 

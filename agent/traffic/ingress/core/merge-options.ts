@@ -1,10 +1,10 @@
-import { policyPathOf } from '../../../../protocol/route-policies.ts';
 import {
   defaultRouteOptions,
   type RouteOptions,
   type RouteRequest,
 } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { policyPathOf } from '../../../../protocol/traffic/route-policies.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 
 /** Gives each user without a password the hash that they already have, preferably in the policy with the same path. */

@@ -1,19 +1,19 @@
-import { isAddressRange } from '../../../../protocol/address-range.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import {
-  BCRYPT_COST_MAX,
-  FRAMING_HEADER,
-  isUsableHash,
-  isWithin,
-  policyPathOf,
-} from '../../../../protocol/route-policies.ts';
-import { isDnsName, isPathPrefix } from '../../../../protocol/route-syntax.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import {
   type BasicAuthUser,
   policyLimits,
   type RoutePolicy,
 } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { isAddressRange } from '../../../../protocol/traffic/address-range.ts';
+import {
+  BCRYPT_COST_MAX,
+  FRAMING_HEADER,
+  isUsableHash,
+  isWithin,
+  policyPathOf,
+} from '../../../../protocol/traffic/route-policies.ts';
+import { isDnsName, isPathPrefix } from '../../../../protocol/traffic/route-syntax.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { HIDDEN } from '../../../foundation/access/core/hide-config.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
@@ -52,7 +52,8 @@ function* redirectFaults({ host }: RouteRecord, scope: string, to: string): Gene
 
 function* faultsOf(policy: RoutePolicy, route: RouteRecord, view: CatalogView): Generator<Fault> {
   const { allow, deny, maintenance, forwardAuth, requestHeaders = {}, responseHeaders = {} } = policy;
-  const [path, routePath] = [policyPathOf(policy), policyPathOf(route)];
+  const path = policyPathOf(policy);
+  const routePath = policyPathOf(route);
   if (!isPathPrefix(path)) yield ['path', msg('ingress.path-invalid', { path })];
   if (path !== '' && !isWithin(path, routePath))
     yield ['path', msg('policies.path-outside', { path, prefix: routePath })];

@@ -6,10 +6,10 @@ import {
   msg,
   toDetail,
 } from '../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { ProxyReport } from '../../../../protocol/schemas/traffic/route-health.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import type { SkippedItem } from './proxy-state.ts';
 import { appKeyOf, type RouteTable } from './route-table.ts';
 
@@ -71,7 +71,8 @@ export function routeFindings(reports: readonly HostReport[]) {
   return {
     /** Returns why a route fails most requests, if it does. */
     problemOf(route: RouteRecord): Detail | undefined {
-      const [all = [], notLoaded] = [failing.get(route.id), skippedOf('route', route.id)];
+      const all = failing.get(route.id) ?? [];
+      const notLoaded = skippedOf('route', route.id);
       const [first] = all;
       if (notLoaded !== undefined || first === undefined) return notLoaded;
       const names = all.map(({ host }) => host).sort();

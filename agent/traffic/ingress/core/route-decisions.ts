@@ -1,7 +1,5 @@
-import { isAddressRange } from '../../../../protocol/address-range.ts';
-import { parseConstraint } from '../../../../protocol/constraints.ts';
+import { parseConstraint } from '../../../../protocol/foundation/constraints.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { formatRoute, isDnsName } from '../../../../protocol/route-syntax.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { IngressSettings, IngressValues } from '../../../../protocol/schemas/traffic/ingress.ts';
 import {
@@ -11,6 +9,8 @@ import {
   routeLimits,
 } from '../../../../protocol/schemas/traffic/route.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { isAddressRange } from '../../../../protocol/traffic/address-range.ts';
+import { formatRoute, isDnsName } from '../../../../protocol/traffic/route-syntax.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import {
   type CatalogView,
@@ -274,7 +274,8 @@ export function refuseSelector(rules: readonly string[] = []): Refused | undefin
 
 /** Checks new values of the ingress. A domain is refused if it would give two routes the same name. */
 export function refuseIngress(values: IngressValues | undefined, view: CatalogView): Refused | undefined {
-  const [table, settings] = [readRouteTable(view), ingressSettingsOf(values)];
+  const table = readRouteTable(view);
+  const settings = ingressSettingsOf(values);
   const { domain } = settings;
   if (domain !== undefined && !isDnsName(domain))
     return refuseField('invalid-request', '/domain', msg('ingress.domain-invalid', { domain }));

@@ -1,13 +1,13 @@
-import { parseRules } from '../../../../protocol/constraints.ts';
-import { fitsConstraint } from '../../../../protocol/fits-constraint.ts';
+import { parseRules } from '../../../../protocol/foundation/constraints.ts';
+import { fitsConstraint } from '../../../../protocol/foundation/fits-constraint.ts';
+import { toDnsLabel } from '../../../../protocol/foundation/names.ts';
+import { WORKER_LABEL } from '../../../../protocol/foundation/worker-labels.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { toDnsLabel } from '../../../../protocol/names.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../../../protocol/schemas/foundation/reachability.ts';
 import type { IngressSettings, IngressValues } from '../../../../protocol/schemas/traffic/ingress.ts';
 import { type RouteRecord, routeLimits } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
-import { WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hash64 } from '../../../foundation/lib/core/hash.ts';

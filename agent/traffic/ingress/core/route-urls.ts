@@ -1,7 +1,7 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { IngressSettings } from '../../../../protocol/schemas/traffic/ingress.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { appKeyOf, nameOf } from './route-table.ts';
 
 /** A port is open on many hosts, and a few examples are enough. */

@@ -1,6 +1,6 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { isDnsName, isPathPrefix } from '../../../../protocol/route-syntax.ts';
 import type { RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
+import { isDnsName, isPathPrefix } from '../../../../protocol/traffic/route-syntax.ts';
 import { type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 
 /** The default ports of the registry, the mirror, the API, the mesh, image transfers, the tunnel and its VXLAN device. */

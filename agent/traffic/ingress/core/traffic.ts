@@ -28,14 +28,16 @@ export function addSample(window: readonly Sample[], sample: Sample): readonly S
   const kept = window.filter(
     ({ atMs, stats }) => stats.bootId === sample.stats.bootId && sample.atMs - atMs <= WINDOW_MS,
   );
-  const [previous, last] = [kept.at(-2), kept.at(-1)];
+  const previous = kept.at(-2);
+  const last = kept.at(-1);
   const isLastRedundant = previous !== undefined && last !== undefined && last.atMs - previous.atMs < STEP_MS;
   return [...(isLastRedundant ? kept.slice(0, -1) : kept), sample];
 }
 
 /** Returns the rates of the routes that had requests within the window. */
 export function ratesOf(window: readonly Sample[]): RouteRates[] {
-  const [first, last] = [window[0], window.at(-1)];
+  const first = window[0];
+  const last = window.at(-1);
   if (first === undefined || last === undefined || first.stats.routes === last.stats.routes) return [];
   const seconds = Math.max(INTERVAL_MIN_MS, last.atMs - first.atMs) / 1_000;
   const rate = (now: number, then = 0): number => Math.max(0, now - then) / seconds;
@@ -80,7 +82,8 @@ export function sumRates(rates: readonly RouteRates[]): Omit<RouteStats, 'missin
 
 /** Interpolates within a bucket, as Prometheus's `histogram_quantile` does. Above the last limit, it returns that limit. */
 export function latencyAt(rank: number, buckets: readonly number[]): number {
-  let [below, lowerMs] = [0, 0];
+  let below = 0;
+  let lowerMs = 0;
   for (const [index, upperMs] of LATENCY_BUCKETS_MS.entries()) {
     const count = buckets[index] ?? 0;
     if (below + count >= rank) return lowerMs + ((upperMs - lowerMs) * (rank - below)) / count;

@@ -1,4 +1,4 @@
-import { fitsConstraint } from '../../../../protocol/fits-constraint.ts';
+import { fitsConstraint } from '../../../../protocol/foundation/fits-constraint.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { FloatingRecord } from '../../../../protocol/schemas/traffic/floating.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
@@ -32,7 +32,8 @@ const proxyPortsOf = ({ served, settings }: RouteTable): number[] => [
 /** Tells this host's network service which floating addresses exist, where they lead, and which of them it may hold. */
 export function floatingRules({ hostId, records, view, allocation, routeTable }: FloatingRulesDeps): NetworkExtension {
   const floatingOf = ({ address, stack }: FloatingRecord, atStart: readonly Floating[]): Floating | undefined => {
-    const [self, routes] = [view.host(hostId), routeTable()];
+    const self = view.host(hostId);
+    const routes = routeTable();
     // Most labels are in the host record, which a restarted agent does not have yet.
     if (self?.record === undefined) return self && atStart.find((each) => each.address === address);
     // On another LAN, the address may be this host's own, and the rules would block it.

@@ -1,7 +1,7 @@
 import Type from 'typebox';
-import { parseRules } from '../../../../protocol/constraints.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { fitsConstraint } from '../../../../protocol/fits-constraint.ts';
+import { parseRules } from '../../../../protocol/foundation/constraints.ts';
+import { fitsConstraint } from '../../../../protocol/foundation/fits-constraint.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { detailOf } from '../../../../protocol/schemas/foundation/message.ts';
 import type { FloatingAddress, FloatingAddresses } from '../../../../protocol/schemas/traffic/floating.ts';
@@ -133,7 +133,8 @@ export function createFloatingModule(deps: FloatingDeps) {
     rangeIsFree: ({ macvlan }) =>
       refuseRange('conflict', '/macvlan/range', macvlan && whyOverlapping(allocation().range, macvlan.range)),
     putRange: async (command, context) => {
-      const [range, selector] = [parseRange(command.range), parseRules(command.selector)];
+      const range = parseRange(command.range);
+      const selector = parseRules(command.selector);
       const hosts = (await askHosts()).reports.map((report) => ({
         ...report,
         isSelected: selector.every((each) => fitsConstraint(view.host(report.id)?.labels ?? {}, each)),

@@ -52,7 +52,8 @@ export const floatingRoutes = defineRoutes<FloatingApi & CatalogApi>('ingress', 
     example: { address: '192.168.1.240' },
     returns: TakenAddress,
     async handle(request, reply) {
-      const [app, { ports, ...wanted }] = [appIn(request.query), request.body];
+      const app = appIn(request.query);
+      const { ports, ...wanted } = request.body;
       if (app && !ports) throw invalidField('ports', msg('floating.ports-required'));
       if (ports && !app) throw invalidField('ports', msg('floating.ports-unused'));
       const command: Command =

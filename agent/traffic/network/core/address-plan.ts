@@ -1,4 +1,4 @@
-import { addressToNumber, formatCidr, numberToAddress, parseCidr } from '../../../../protocol/ipv4.ts';
+import { addressToNumber, formatCidr, numberToAddress, parseCidr } from '../../../../protocol/foundation/ipv4.ts';
 import type { SubnetRecord } from '../../../../protocol/schemas/traffic/network.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';

@@ -1,4 +1,4 @@
-import { formatCidr, overlaps, parseCidr } from '../../../../protocol/ipv4.ts';
+import { formatCidr, overlaps, parseCidr } from '../../../../protocol/foundation/ipv4.ts';
 import { BRIDGE, TUNNEL } from './network-state.ts';
 
 /** "This network", loopback, link-local, and multicast with the reserved space above it (RFC 6890). */

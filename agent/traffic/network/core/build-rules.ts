@@ -1,4 +1,4 @@
-import type { AllowList } from '../../../../protocol/egress.ts';
+import type { AllowList } from '../../../../protocol/foundation/egress.ts';
 import { egressChains, resolverRules, TO_METADATA } from './egress-rules.ts';
 import { address, cidr, integer, interfaceName, macAddress } from './literals.ts';
 import { chain, replaceTable, set } from './nft-syntax.ts';
@@ -31,7 +31,8 @@ export interface BuildGuard {
  * @throws ShoalError invalid-request if a value is malformed
  */
 export function renderBuildRules(guard: BuildGuard | undefined): string {
-  const [bridge, inet] = [`bridge ${BUILDS_TABLE}`, `inet ${BUILDS_TABLE}`];
+  const bridge = `bridge ${BUILDS_TABLE}`;
+  const inet = `inet ${BUILDS_TABLE}`;
   if (guard === undefined) return [bridge, inet].map((table) => `table ${table}\ndelete table ${table}\n`).join('');
   return replaceTable(bridge, portRules(guard)) + replaceTable(inet, destinationRules(guard));
 }
@@ -42,7 +43,8 @@ const indexOf = ({ index }: BridgePort): string => `${integer(index, 1, 2 ** 31)
 function portRules({ subnet, operatorPorts, stepPorts }: BuildGuard): string {
   const peers = [...operatorPorts, ...stepPorts].flatMap(({ peer }) => peer ?? []);
   const ownAddresses = stepPorts.flatMap((port) => {
-    const [ip, mac] = [address(port.peer.address), macAddress(port.peer.mac)];
+    const ip = address(port.peer.address);
+    const mac = macAddress(port.peer.mac);
     const fromPort = `iif ${indexOf(port)} ether saddr ${mac}`;
     return [`${fromPort} ip saddr ${ip} accept`, `${fromPort} arp saddr ip ${ip} arp saddr ether ${mac} accept`];
   });

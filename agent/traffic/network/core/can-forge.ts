@@ -1,5 +1,5 @@
-import { extrasOf } from '../../../../protocol/extra-containers.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { extrasOf } from '../../../../protocol/workloads/extra-containers.ts';
 import { isDefaultCapability } from '../../../workloads/apps/core/capabilities.ts';
 
 /** Network sysctls, except the common ones that only tune sockets. */

@@ -1,4 +1,4 @@
-import { gatewayOf } from '../../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import {
   DEFAULT_NETWORK,

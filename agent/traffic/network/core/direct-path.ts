@@ -1,4 +1,4 @@
-import { contains } from '../../../../protocol/ipv4.ts';
+import { contains } from '../../../../protocol/foundation/ipv4.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { isAddress } from './literals.ts';
 import { parseEndpoint } from './tunnel-changes.ts';

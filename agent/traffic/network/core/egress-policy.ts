@@ -1,5 +1,5 @@
-import { isMetadata, parseDestination } from '../../../../protocol/egress.ts';
 import type { FieldError } from '../../../../protocol/errors.ts';
+import { isMetadata, parseDestination } from '../../../../protocol/foundation/egress.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { NetworkExceptions } from '../../../../protocol/schemas/traffic/egress.ts';

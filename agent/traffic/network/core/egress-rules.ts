@@ -1,4 +1,4 @@
-import { type Destination, METADATA_IPV4, parseDestination } from '../../../../protocol/egress.ts';
+import { type Destination, METADATA_IPV4, parseDestination } from '../../../../protocol/foundation/egress.ts';
 import { address, cidr } from './literals.ts';
 import type { EgressPolicy } from './network-state.ts';
 import { chain, type NftObject } from './nft-table.ts';

@@ -1,4 +1,4 @@
-import { addressToNumber, contains } from '../../../../protocol/ipv4.ts';
+import { addressToNumber, contains } from '../../../../protocol/foundation/ipv4.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
 import type { Link } from './link-changes.ts';
 import { address, integer, interfaceName } from './literals.ts';

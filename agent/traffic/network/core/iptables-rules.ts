@@ -32,7 +32,8 @@ const INSERTED_RAW = [TUNNEL, VXLAN].map((name) => `PREROUTING -i ${name} -j ACC
  * @param current the output of `iptables -S` for each table
  */
 export function iptablesRepairs(current: { readonly filter: string; readonly raw: string }): string {
-  const [filter, raw] = [current.filter.split('\n'), current.raw.split('\n')];
+  const filter = current.filter.split('\n');
+  const raw = current.raw.split('\n');
   const missing = (rules: readonly string[], present: readonly string[], flag: string): string[] =>
     rules.filter((rule) => !present.includes(`-A ${rule}`)).map((rule) => `${flag} ${rule}`);
   const table = (name: string, lines: readonly string[]): string =>

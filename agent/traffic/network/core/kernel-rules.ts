@@ -1,4 +1,4 @@
-import { gatewayOf } from '../../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import { hash64, toHex, xor64 } from '../../../foundation/lib/core/hash.ts';
 import { type NetworkModel, NO_APP } from './network-model.ts';
 import { type NetworkState, type NetworkUpdate, reachableFrom } from './network-state.ts';
@@ -53,7 +53,9 @@ export class KernelRules {
    * The script deletes the former stamp, so it fails as a whole on any other table than the one that it was made for.
    */
   update({ settings, apps }: NetworkUpdate): string {
-    const [{ local }, stamp, openPorts] = [this.#model, this.stamp, this.#openPorts];
+    const { local } = this.#model;
+    const stamp = this.stamp;
+    const openPorts = this.#openPorts;
     const owners = new Map<string, readonly NftObject[]>();
     const keys = apps.map(([key]) => key);
     if (local !== this.#local) {

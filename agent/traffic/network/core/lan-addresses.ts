@@ -1,4 +1,4 @@
-import { gatewayOf, numberToAddress, parseCidr } from '../../../../protocol/ipv4.ts';
+import { gatewayOf, numberToAddress, parseCidr } from '../../../../protocol/foundation/ipv4.ts';
 import type { Macvlan } from '../../../../protocol/schemas/traffic/network.ts';
 
 /** A member's part of a range: every `count`-th address, starting with the one at `index`. */

@@ -1,4 +1,4 @@
-import { contains, gatewayOf, parseCidr } from '../../../../protocol/ipv4.ts';
+import { contains, gatewayOf, parseCidr } from '../../../../protocol/foundation/ipv4.ts';
 import { address, cidr, integer, isAddress } from './literals.ts';
 import { BRIDGE, type NetworkState, TUNNEL } from './network-state.ts';
 
@@ -65,7 +65,9 @@ function gatewayChanges({ subnet }: NetworkState, { links }: Interfaces): string
 }
 
 function routeChanges(state: NetworkState, { links, routes }: Interfaces): string[] {
-  const [range, gateway, mtu] = [cidr(state.range), gatewayOf(state.subnet), integer(state.mtu, MTU_MIN, 65_535)];
+  const range = cidr(state.range);
+  const gateway = gatewayOf(state.subnet);
+  const mtu = integer(state.mtu, MTU_MIN, 65_535);
   const ours = routes.filter(({ protocol }) => protocol === ROUTE_PROTOCOL);
   const outdated = new Set(ours.map(({ dst }) => dst).filter((dst) => dst !== range));
   const changes = [...outdated].map((dst) => `route flush ${cidr(dst)} proto ${ROUTE_PROTOCOL}`);

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { formatCidr, parseCidr } from '../../../../protocol/ipv4.ts';
+import { formatCidr, parseCidr } from '../../../../protocol/foundation/ipv4.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 
 // Every value that goes into a command for nft, ip, wg or conntrack passes one of these functions, so no state can inject a command.

@@ -1,5 +1,5 @@
-import { appNamesOf } from '../../../../protocol/app-names.ts';
-import { contains, gatewayOf } from '../../../../protocol/ipv4.ts';
+import { contains, gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
+import { appNamesOf } from '../../../../protocol/workloads/app-names.ts';
 import { MultiMap } from '../../../foundation/lib/core/multi-map.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { defaultHostname, replicaName } from '../../../workloads/runtime/core/hostname.ts';

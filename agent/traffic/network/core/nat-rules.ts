@@ -1,4 +1,4 @@
-import { gatewayOf, numberToAddress, parseCidr } from '../../../../protocol/ipv4.ts';
+import { gatewayOf, numberToAddress, parseCidr } from '../../../../protocol/foundation/ipv4.ts';
 import { address, cidr, port } from './literals.ts';
 import { type NetworkState, TUNNEL } from './network-state.ts';
 import { chain, elements, replaceTable } from './nft-syntax.ts';

@@ -1,4 +1,4 @@
-import { gatewayOf } from '../../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { NetworkCheck } from '../../../../protocol/schemas/traffic/network.ts';
 import { type HostSettings, type Peer, TUNNEL } from './network-state.ts';

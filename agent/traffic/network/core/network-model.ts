@@ -1,4 +1,4 @@
-import { contains } from '../../../../protocol/ipv4.ts';
+import { contains } from '../../../../protocol/foundation/ipv4.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import type { AppNetworkState, HostSettings, NetworkContainer, NetworkState, NetworkUpdate } from './network-state.ts';
 

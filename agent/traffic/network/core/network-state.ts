@@ -1,9 +1,9 @@
-import type { ContainerOptions } from '../../../../protocol/container-options.ts';
-import type { AllowList } from '../../../../protocol/egress.ts';
+import type { AllowList } from '../../../../protocol/foundation/egress.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 import type { PathReport } from '../../../../protocol/schemas/traffic/nat-paths.ts';
 import type { AppEndpoint, NetworkAttachment } from '../../../../protocol/schemas/traffic/network.ts';
 import type { HeldRole } from '../../../../protocol/schemas/workloads/role.ts';
+import type { ContainerOptions } from '../../../../protocol/workloads/container-options.ts';
 import type { PublicDns } from './public-dns.ts';
 
 /** The Linux bridge of the Docker network that containers join. The agent creates it through Docker. */

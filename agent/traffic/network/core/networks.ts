@@ -1,5 +1,5 @@
 import type { FieldError } from '../../../../protocol/errors.ts';
-import { contains, formatCidr, overlaps, parseCidr } from '../../../../protocol/ipv4.ts';
+import { contains, formatCidr, overlaps, parseCidr } from '../../../../protocol/foundation/ipv4.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import {

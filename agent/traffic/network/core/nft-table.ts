@@ -91,10 +91,8 @@ export class NftTable {
       else this.#byOwner.set(owner, objects);
     }
     const changed = [...before].filter(([id, old]) => old?.content !== this.#winnerOf(id)?.content);
-    const [removed, added] = [
-      changed.flatMap(([, old]) => old ?? []),
-      changed.flatMap(([id]) => this.#winnerOf(id) ?? []),
-    ];
+    const removed = changed.flatMap(([, old]) => old ?? []);
+    const added = changed.flatMap(([id]) => this.#winnerOf(id) ?? []);
     for (const each of [...removed, ...added]) this.#hash = xor64(this.#hash, hash64(`${idOf(each)} ${each.content}`));
     return this.#commands(removed, added);
   }

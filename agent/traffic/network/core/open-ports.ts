@@ -1,4 +1,4 @@
-import { gatewayOf } from '../../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import { address, cidr, ipv6Address, port } from './literals.ts';
 import type { NetworkState } from './network-state.ts';
 

@@ -56,7 +56,8 @@ export function preferZone<T extends Endpoint>(
 /** Returns a function that gives the factor by which this host multiplies the weights in a zone. */
 function factorsOf(endpoints: readonly Endpoint[], { zone: own, senders, clientShare = 0 }: Locality) {
   const weightOf = (list: readonly Endpoint[]) => sum(list.map(({ weight }) => weight));
-  const [totalWeight, totalSenders] = [weightOf(endpoints), sum(senders.values())];
+  const totalWeight = weightOf(endpoints);
+  const totalSenders = sum(senders.values());
   const byZone = Map.groupBy(endpoints, ({ zone }) => zone);
   const weights = new Map([...byZone].map(([zone, list]) => [zone, weightOf(list)]));
   // Both are fractions of `totalWeight * totalSenders`, so that they compare exactly.
@@ -71,7 +72,8 @@ function factorsOf(endpoints: readonly Endpoint[], { zone: own, senders, clientS
     const share = zone === own ? kept : kept === 1 ? 0 : ((1 - kept) * spareOf(zone)) / totalSpare;
     return (share * totalWeight) / weight;
   };
-  const [highest, allowed] = [Math.max(...[...weights.keys()].map(nearestOf)), OVERLOAD_FACTOR / clientShare];
+  const highest = Math.max(...[...weights.keys()].map(nearestOf));
+  const allowed = OVERLOAD_FACTOR / clientShare;
   if (highest <= allowed) return nearestOf;
   return (zone: string | undefined) => 1 + ((nearestOf(zone) - 1) * (allowed - 1)) / (highest - 1);
 }

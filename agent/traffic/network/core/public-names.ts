@@ -1,4 +1,4 @@
-import { DNS_TTL_SECONDS } from '../../../../protocol/dns-ttl.ts';
+import { DNS_TTL_SECONDS } from '../../../../protocol/traffic/dns-ttl.ts';
 import type { PublicDnsZone } from './public-dns.ts';
 
 /** How long resolvers may remember that a record is missing, and keep a challenge. A new route or challenge is then seen quickly. */

@@ -1,5 +1,5 @@
-import { allowsDestination, isMetadata } from '../../../../protocol/egress.ts';
-import { contains } from '../../../../protocol/ipv4.ts';
+import { allowsDestination, isMetadata } from '../../../../protocol/foundation/egress.ts';
+import { contains } from '../../../../protocol/foundation/ipv4.ts';
 import { isAddress } from './literals.ts';
 import type { DnsClient, NetworkState } from './network-state.ts';
 

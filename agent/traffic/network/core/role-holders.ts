@@ -11,7 +11,8 @@ export function holdersOf(
   conditionOf: (hostId: string) => string | undefined,
 ): readonly NetworkContainer[] {
   const all = running.flatMap((container) => {
-    const [role, condition] = [container.roles?.find((each) => each.name === name), conditionOf(container.hostId)];
+    const role = container.roles?.find((each) => each.name === name);
+    const condition = conditionOf(container.hostId);
     if (role === undefined || (condition !== 'up' && condition !== 'standby')) return [];
     return { ...role, id: container.id, container, isCurrent: condition === 'up' && !role.isInDoubt };
   });

@@ -1,4 +1,4 @@
-import { gatewayOf } from '../../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import { egressChains } from './egress-rules.ts';
 import { vrrpGroupOf } from './floating.ts';
 import { address, cidr, integer, port, protocol } from './literals.ts';
@@ -188,7 +188,8 @@ function floatingRules({ floating = [] }: NetworkState): Record<'nat' | 'input' 
 
 /** The priorities put these chains before Docker's. */
 function addressTranslation(state: NetworkState): NftObject[] {
-  const [range, subnet] = [cidr(state.range), cidr(state.subnet)];
+  const range = cidr(state.range);
+  const subnet = cidr(state.subnet);
   const toGateway = `snat to ${gatewayOf(subnet)}`;
   const destination = [
     'ip daddr vmap @apps',
@@ -215,11 +216,15 @@ const checkEgress = (exceptRange: string): string =>
   `ct original ip daddr != ${exceptRange} ct direction original iifname "${BRIDGE}" jump egress`;
 
 function filters(state: NetworkState): NftObject[] {
-  const [range, subnet, appAddressRange] = [cidr(state.range), cidr(state.subnet), cidr(state.appAddressRange)];
+  const range = cidr(state.range);
+  const subnet = cidr(state.subnet);
+  const appAddressRange = cidr(state.appAddressRange);
   const gateway = gatewayOf(subnet);
   const floating = floatingRules(state);
   const hasHostMode = state.containers.some((container) => container.isHostMode && container.address === gateway);
-  const [nat, workers, vxlan] = [natRules(state), workerFilter(state), vxlanRules(state, IS_BALANCED)];
+  const nat = natRules(state);
+  const workers = workerFilter(state);
+  const vxlan = vxlanRules(state, IS_BALANCED);
   return [
     ...nat.objects,
     ...workers.objects,

@@ -1,4 +1,4 @@
-import { contains, gatewayOf } from '../../../../protocol/ipv4.ts';
+import { contains, gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import { address, cidr, port } from './literals.ts';
 import { defaultRoleOf, inRole, type NetworkApp, type NetworkState } from './network-state.ts';
 import { activeEndpoints, appsByKey, namedEndpoints } from './ruleset.ts';
@@ -48,7 +48,8 @@ function rolesOf(app: NetworkApp, next: NetworkApp | undefined) {
 }
 
 function staleRoleFlows(before: NetworkState, after: NetworkState) {
-  const [resets, filters]: [string[], string[]] = [[], []];
+  const resets: string[] = [];
+  const filters: string[] = [];
   const apps = appsByKey(after);
   for (const [key, app] of appsByKey(before))
     for (const { name, address: own, isShared, endpoints } of rolesOf(app, apps.get(key))) {

@@ -1,5 +1,5 @@
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
-import { trafficShares } from '../../../../protocol/traffic-shares.ts';
+import { trafficShares } from '../../../../protocol/traffic/traffic-shares.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import type { CanaryMatch, NetworkApp, NetworkContainer } from './network-state.ts';
 
@@ -91,7 +91,8 @@ function sharesOf(
 /** Returns the smallest factor that turns all shares into whole numbers, or else the one that makes the largest `WEIGHT_MAX`. */
 function scaleOf(shares: readonly number[]): number {
   const distinct = [...new Set(shares)].filter((share) => share > 0);
-  const [least, largestScale] = [Math.min(...distinct), WEIGHT_MAX / Math.max(...distinct)];
+  const least = Math.min(...distinct);
+  const largestScale = WEIGHT_MAX / Math.max(...distinct);
   for (let weight = 1; weight / least <= largestScale; weight++) {
     const scale = weight / least;
     if (distinct.every((share) => Math.abs(share * scale - Math.round(share * scale)) < 1e-9)) return scale;

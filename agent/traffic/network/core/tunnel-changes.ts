@@ -1,5 +1,5 @@
+import { contains, overlaps } from '../../../../protocol/foundation/ipv4.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { contains, overlaps } from '../../../../protocol/ipv4.ts';
 import { cidr, isAddress, isCidr, port } from './literals.ts';
 import type { NetworkState, Peer } from './network-state.ts';
 
@@ -102,7 +102,8 @@ export function tunnelChanges(input: TunnelInput): string[] {
     ...[...wanted.values()].flatMap((peer) => {
       const found = kept.has(peer.publicKey) ? current.peers.get(peer.publicKey) : undefined;
       const subnets = (carried.get(peer.hostId) ?? []).map(({ subnet }) => cidr(subnet)).sort();
-      const [endpoint, keepalive] = [endpointToSet(peer, found, input), keepaliveOf(peer, state)];
+      const endpoint = endpointToSet(peer, found, input);
+      const keepalive = keepaliveOf(peer, state);
       const changes = [
         ...(endpoint === undefined ? [] : ['endpoint', endpoint]),
         ...(found?.subnets.join() === subnets.join() ? [] : ['allowed-ips', subnets.join()]),

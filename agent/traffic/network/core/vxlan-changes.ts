@@ -27,7 +27,8 @@ export interface VxlanConfig {
 
 /** Returns the commands for `ip -batch` that bring the VXLAN device, its routes and its routing rules in line with the state. */
 export function vxlanChanges(state: NetworkState, { links, routes, rules }: VxlanConfig): string[] {
-  const [placeholder, mtu] = [placeholderOf(state), integer(state.mtu, 576, 65_535)];
+  const placeholder = placeholderOf(state);
+  const mtu = integer(state.mtu, 576, 65_535);
   const link = links.find(({ ifname }) => ifname === VXLAN);
   const isCurrent = link?.linkinfo?.info_data?.remote === placeholder;
   const settings = `id 1 remote ${placeholder} dstport ${VXLAN_PORT} nolearning noudpcsum`;

@@ -3,7 +3,7 @@
 //
 // One device serves all peers. A packet's mark names the other host. A rule takes it from the outer source, which WireGuard has
 // authenticated, and another turns it into the outer destination. See docs/decisions/0027-client-addresses.md.
-import { gatewayOf, parseCidr } from '../../../../protocol/ipv4.ts';
+import { gatewayOf, parseCidr } from '../../../../protocol/foundation/ipv4.ts';
 import { cidr, integer } from './literals.ts';
 import { firstAddressOf, maskOf } from './nat-rules.ts';
 import { type NetworkState, TUNNEL, VXLAN } from './network-state.ts';
@@ -20,7 +20,8 @@ const HOST_BITS = 0xffff;
 const OVERHEAD_BYTES = 50;
 const TCP_IP_HEADER_BYTES = 40;
 /** Bit offsets from the UDP header to fields of the inner Ethernet header (RFC 7348, section 5). */
-const [INNER_SOURCE_MAC, INNER_ETHER_TYPE] = ['@th,176,8', '@th,224,16'];
+const INNER_SOURCE_MAC = '@th,176,8';
+const INNER_ETHER_TYPE = '@th,224,16';
 
 const hex = (mark: number): string => `0x${mark.toString(16)}`;
 const IS_MARKED = `meta mark & ${hex(VXLAN_MARK)} != 0`;
@@ -35,8 +36,11 @@ export const placeholderOf = ({ appAddressRange }: NetworkState): string => firs
  * @param isBalanced matches the connections that the table has sent to an endpoint
  */
 export function vxlanRules(state: NetworkState, isBalanced: string) {
-  const [range, subnet] = [cidr(state.range), cidr(state.subnet)];
-  const [gateway, mask, placeholder] = [gatewayOf(subnet), maskOf(subnet), placeholderOf(state)];
+  const range = cidr(state.range);
+  const subnet = cidr(state.subnet);
+  const gateway = gatewayOf(subnet);
+  const mask = maskOf(subnet);
+  const placeholder = placeholderOf(state);
   const peers = state.peers.map((peer) => {
     const { first, size } = parseCidr(cidr(peer.subnet));
     const number = (1 + Math.floor((first - parseCidr(range).first) / size)) & HOST_BITS;

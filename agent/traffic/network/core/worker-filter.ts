@@ -1,4 +1,4 @@
-import { gatewayOf } from '../../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import { cidr } from './literals.ts';
 import { firstAddressOf, maskOf } from './nat-rules.ts';
 import { BRIDGE, type NetworkState, TUNNEL } from './network-state.ts';

@@ -93,7 +93,8 @@ export class FlowCleaner {
     while (hasWaitingClients() || this.#filters.size > 0) {
       await delay(START_DELAY_MS);
       for (const subnet of takeAll(this.#subnets)) await this.#closeSockets(subnet);
-      const [resets, filters] = [takeAll(this.#resets), takeAll(this.#filters)];
+      const resets = takeAll(this.#resets);
+      const filters = takeAll(this.#filters);
       const unused = await findUnused([...resets, ...filters]);
       // Resets go first, because other filters may match their flows too.
       for (const filter of resets) if (!unused.has(filter)) await this.#reset(filter);

@@ -2,7 +2,7 @@ import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect, isIP, isIPv6 } from 'node:net';
-import { contains } from '../../../../protocol/ipv4.ts';
+import { contains } from '../../../../protocol/foundation/ipv4.ts';
 import { containerRangesIn, readRouteTable } from '../../../foundation/lib/route-table.ts';
 import { DNS_PORT, frame, rcodeOf, rcodes, readFrames, type Transport } from './dns-message.ts';
 

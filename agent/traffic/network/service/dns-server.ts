@@ -2,7 +2,7 @@ import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
-import { gatewayOf } from '../../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';

@@ -75,7 +75,8 @@ export class Keepalived {
         throw error;
       });
     }
-    const [pid, isNeeded] = [await this.#pid(), existsSync(this.#configPath)];
+    const pid = await this.#pid();
+    const isNeeded = existsSync(this.#configPath);
     if (pid === undefined) {
       if (isNeeded && !existsSync('/run/systemd/system')) this.#start();
       return { requeueAfterMs: isNeeded ? START_EVERY_MS : undefined };

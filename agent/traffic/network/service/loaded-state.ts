@@ -38,7 +38,8 @@ export class LoadedState {
 
   /** Replaces the table, unless its rules stay the same. */
   async replace(model: NetworkModel): Promise<void> {
-    const [before, after] = [this.current, withRules(model)];
+    const before = this.current;
+    const after = withRules(model);
     if (after.rules.stamp !== before?.rules.stamp) await this.#load(after.rules);
     this.#failures.clear(LOADING);
     this.current = after;

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
-import { gatewayOf } from '../../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
@@ -202,7 +202,8 @@ export class NetworkService implements Dataplane {
 
   apply(state: NetworkState): Promise<number> {
     return this.#inTurn(async () => {
-      const [before, model] = [this.#loaded.current?.model, new NetworkModel(state)];
+      const before = this.#loaded.current?.model;
+      const model = new NetworkModel(state);
       if (this.#problem !== undefined && JSON.stringify(model.state()) === JSON.stringify(before?.state()))
         return this.#unchanged();
       await this.#loaded.replace(model);

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOfError } from '../../../../protocol/errors.ts';
-import { gatewayOf } from '../../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import type { ProbeResult } from '../dataplane.ts';
 import { probeDns } from './dns-server.ts';
 import { run } from './run.ts';

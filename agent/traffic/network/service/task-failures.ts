@@ -30,7 +30,8 @@ export class TaskFailures {
 
   /** Records a failure, and returns how often the task has now failed in a row. */
   add(task: string, error: unknown): number {
-    const [before, reason] = [this.#byTask.get(task), messageOfError(error)];
+    const before = this.#byTask.get(task);
+    const reason = messageOfError(error);
     const problem = formatMessage(reason);
     if (before === undefined || formatMessage(before.reason) !== problem) this.#log.warn({ problem }, `${task} failed`);
     const count = (before?.count ?? 0) + 1;

@@ -1,8 +1,8 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { fromDetail, toDetail } from '../../../../protocol/messages/message.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
-import { isAsleep } from '../../../../protocol/sleep.ts';
+import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { isGone, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';

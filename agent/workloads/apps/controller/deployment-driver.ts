@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import type { ContainerId } from '../../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';

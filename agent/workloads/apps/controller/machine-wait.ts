@@ -27,7 +27,8 @@ export class MachineWait {
 
   /** True while replicas wait. That time does not count towards the deadlines of an operation. */
   get isWaiting(): boolean {
-    const [wait, nowMs] = [this.#wait, this.#deps.clock.monotonicMs()];
+    const wait = this.#wait;
+    const nowMs = this.#deps.clock.monotonicMs();
     return wait !== undefined && nowMs - wait.lastMs < 3 * RETRY_MS && nowMs - wait.sinceMs < WAIT_MS_MAX;
   }
 
@@ -52,7 +53,8 @@ export class MachineWait {
     const reply = await auctioneer.requestMachines(request, outcome, {
       waitedMs: clock.monotonicMs() - this.#unplacedSinceMs,
     });
-    const [{ operationId }, lastMs] = [deployment, clock.monotonicMs()];
+    const { operationId } = deployment;
+    const lastMs = clock.monotonicMs();
     const sinceMs = this.#wait?.operationId === operationId ? this.#wait.sinceMs : lastMs;
     this.#wait = reply?.isWaiting ? { operationId, sinceMs, lastMs } : undefined;
     if (!reply?.isWaiting) return reply;

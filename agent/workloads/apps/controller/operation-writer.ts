@@ -1,8 +1,8 @@
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { newId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { copyDetail, fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import {
   type AppOperationRecord,

@@ -1,5 +1,5 @@
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';

@@ -1,6 +1,6 @@
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { formatMessage, type Message, msg } from '../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';

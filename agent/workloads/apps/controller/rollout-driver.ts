@@ -1,7 +1,7 @@
+import { operationName } from '../../../../protocol/foundation/operation-messages.ts';
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
-import { operationName } from '../../../../protocol/operation-messages.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
@@ -175,7 +175,8 @@ export class RolloutDriver {
     const key = `${batch} ${isWaiting}`;
     if (this.#batch.key !== key || isWaiting) this.#batch = { key, sinceMs: nowMs };
     if (this.#lastProgress.key !== progress) this.#lastProgress = { key: progress, sinceMs: nowMs };
-    const [batchMs, noProgressMs] = [nowMs - this.#batch.sinceMs, nowMs - this.#lastProgress.sinceMs];
+    const batchMs = nowMs - this.#batch.sinceMs;
+    const noProgressMs = nowMs - this.#lastProgress.sinceMs;
     for (const leftMs of [rollout.healthyDeadlineMs - batchMs, rollout.progressDeadlineMs - noProgressMs])
       if (leftMs >= 0) this.#deps.requeueAfter(leftMs + 1);
     return { batchMs, noProgressMs };

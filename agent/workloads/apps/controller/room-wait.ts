@@ -1,7 +1,7 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import { replicaReservationOf } from '../../../../protocol/replica-resources.ts';
 import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { replicaReservationOf } from '../../../../protocol/workloads/replica-resources.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import type { AuctionOutcome } from '../../placement/core/auction-types.ts';
 import { isLackOfRoom } from '../../placement/core/victims.ts';

@@ -1,11 +1,11 @@
-import { appNamesOf } from '../../../../protocol/app-names.ts';
 import { newId, type OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { RolloutPolicy } from '../../../../protocol/schemas/workloads/rollout.ts';
+import { appNamesOf } from '../../../../protocol/workloads/app-names.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import {
   type CatalogView,
   type DecideContext,

@@ -1,9 +1,9 @@
-import { DEFAULT_CPU_PERCENT, settingOf, targetsOf } from '../../../../protocol/autoscale-settings.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { checkSchedule, previousTick } from '../../../../protocol/schedule.ts';
 import type { AutoscalePolicy, AutoscaleSchedule } from '../../../../protocol/schemas/stacks/autoscale.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { DEFAULT_CPU_PERCENT, settingOf, targetsOf } from '../../../../protocol/stacks/autoscale-settings.ts';
+import { checkSchedule, previousTick } from '../../../../protocol/workloads/schedule.ts';
 import { type Refused, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { modeOf } from './modes.ts';
@@ -44,7 +44,8 @@ export function refuseAutoscale(
   }
   const [problem] = problemsOf(policy, version, nowMs);
   if (problem === undefined) return undefined;
-  const [pointer, detail] = [`${at}/${problem[0]}`, problem[1]];
+  const pointer = `${at}/${problem[0]}`;
+  const detail = problem[1];
   return refuse('invalid-request', msg('common.labelled', { label: pointer, text: detail }), [{ pointer, detail }]);
 }
 

@@ -1,5 +1,5 @@
-import { type OptionsWith, optionsWhere } from '../../../../protocol/container-options.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { type OptionsWith, optionsWhere } from '../../../../protocol/workloads/container-options.ts';
 
 /** The Linux capabilities, from capabilities(7). */
 const NAMES = `

@@ -7,12 +7,12 @@
  * - The result has the time of the later choice, so it is not merged again.
  */
 
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isActive } from '../../../../protocol/run-state.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import { type App, appSettings, type Deployment } from '../../../../protocol/schemas/workloads/app.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
+import { isActive } from '../../../../protocol/workloads/run-state.ts';
 import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
 import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';

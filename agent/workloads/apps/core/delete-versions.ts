@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isActive } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { isActive } from '../../../../protocol/workloads/run-state.ts';
 import {
   type CatalogView,
   type DecideContext,

@@ -1,12 +1,12 @@
+import { operationKindName } from '../../../../protocol/foundation/operation-messages.ts';
 import { newId, type OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { operationKindName } from '../../../../protocol/operation-messages.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { RolloutOrigin } from '../../../../protocol/schemas/workloads/rollout.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import {
   type CatalogView,
   type DecideContext,

@@ -1,4 +1,8 @@
 import type { FieldError } from '../../../../protocol/errors.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { FileSpec } from '../../../../protocol/schemas/workloads/file.ts';
+import type { StoredSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import {
   extrasOf,
   extrasWithPointers,
@@ -6,11 +10,7 @@ import {
   MAIN,
   mapExtras,
   PAUSE,
-} from '../../../../protocol/extra-containers.ts';
-import { limits } from '../../../../protocol/limits.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
-import type { FileSpec } from '../../../../protocol/schemas/workloads/file.ts';
-import type { StoredSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+} from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView, DecideContext, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { storeFiles } from './files.ts';
 

@@ -1,9 +1,9 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Container, ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
-import { isAsleep } from '../../../../protocol/sleep.ts';
+import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { stackIdOf, stackNameOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';

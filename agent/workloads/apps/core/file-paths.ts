@@ -1,7 +1,7 @@
 import type { FieldError } from '../../../../protocol/errors.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { secretPathOf } from '../../../../protocol/secret-refs.ts';
+import { secretPathOf } from '../../../../protocol/workloads/secret-refs.ts';
 
 /** Kernel file systems. Docker either refuses to mount there, or the mount would hide files that programs need. */
 const KERNEL_PATHS = ['/proc', '/sys', '/dev'];

@@ -1,9 +1,9 @@
 import type { FieldError } from '../../../../protocol/errors.ts';
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { FileRecord, FileSpec, StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView, DecideContext, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { fileRecords } from '../records.ts';

@@ -1,10 +1,10 @@
+import { operationKindName } from '../../../../protocol/foundation/operation-messages.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { operationKindName } from '../../../../protocol/operation-messages.ts';
-import { isActive, isJob } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { isActive, isJob } from '../../../../protocol/workloads/run-state.ts';
 import {
   type CatalogView,
   type DecideContext,

@@ -1,8 +1,8 @@
 import type { FieldError } from '../../../../protocol/errors.ts';
-import type { Memory, MemorySpec } from '../../../../protocol/memory.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackDefaults, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { writeBytes } from '../../../../protocol/units.ts';
+import type { Memory, MemorySpec } from '../../../../protocol/workloads/memory.ts';
 
 type MemoryDefaults = Pick<StackRecord, 'defaultMemoryBytes' | 'defaultMemoryReservationBytes'>;
 

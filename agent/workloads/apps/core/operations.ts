@@ -1,9 +1,9 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isActive, isJob } from '../../../../protocol/run-state.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import { isActive, isJob } from '../../../../protocol/workloads/run-state.ts';
 import {
   type CatalogView,
   type DecideContext,

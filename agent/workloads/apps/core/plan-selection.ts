@@ -1,4 +1,4 @@
-import { fullName, parseImageReference } from '../../../../protocol/image-reference.ts';
+import { fullName, parseImageReference } from '../../../../protocol/images/image-reference.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';

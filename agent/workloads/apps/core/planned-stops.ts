@@ -1,6 +1,6 @@
-import { isPrimary } from '../../../../protocol/held-roles.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { isPrimary } from '../../../../protocol/workloads/held-roles.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
 import { isObserved, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';

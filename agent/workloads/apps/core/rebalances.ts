@@ -24,7 +24,8 @@ export function startRebalance(
     moves: command.moves,
     unmoved: [],
   };
-  const [id, isDone] = [begun.id, command.moves.length === 0];
+  const id = begun.id;
+  const isDone = command.moves.length === 0;
   const operation = isDone ? endOperation(begun, undefined, context.nowMs) : begun;
   const record: RebalanceRecord = { operationId: id, moves: command.moves.map(({ containerId }) => containerId) };
   const writes = [operationWrite(operation), ...(isDone ? [] : [{ key: rebalanceRecord.key(), value: record }])];

@@ -1,5 +1,5 @@
+import { operationKindName } from '../../../../protocol/foundation/operation-messages.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { operationKindName } from '../../../../protocol/operation-messages.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import {
   type CatalogView,

@@ -1,10 +1,10 @@
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { newId, type OperationId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
-import { phaseOf } from '../../../../protocol/rollout-phase.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import { phaseOf } from '../../../../protocol/workloads/rollout-phase.ts';
 import {
   type CatalogView,
   type DecideContext,

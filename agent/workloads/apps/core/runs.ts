@@ -1,9 +1,9 @@
 import { newId, type OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { isActive, runOrder } from '../../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { RUN_DETAIL_MAX, type Run } from '../../../../protocol/schemas/workloads/run.ts';
+import { isActive, runOrder } from '../../../../protocol/workloads/run-state.ts';
 import {
   type CatalogView,
   type Refused,

@@ -1,4 +1,4 @@
-import type { ForkLimit } from '../../../../protocol/fork-limits.ts';
+import type { ForkLimit } from '../../../../protocol/data/fork-limits.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';

@@ -1,11 +1,11 @@
-import type { CpuSpec } from '../../../../protocol/cpu.ts';
-import { mapExtras } from '../../../../protocol/extra-containers.ts';
-import type { MemorySpec } from '../../../../protocol/memory.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
 import type { Quota } from '../../../../protocol/schemas/tenancy/quota.ts';
 import type { OwnedKind } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { CpuSpec } from '../../../../protocol/workloads/cpu.ts';
+import { mapExtras } from '../../../../protocol/workloads/extra-containers.ts';
+import type { MemorySpec } from '../../../../protocol/workloads/memory.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { CatalogView, Refused } from '../../../foundation/catalog/core/verdict.ts';
 import { quotaRecords } from '../records.ts';
@@ -57,7 +57,9 @@ export function replicaCap(
 ): ReplicaCap | undefined {
   const first = wanted > current ? refusalAt(wanted) : undefined;
   if (first === undefined) return undefined;
-  let [allowed, refused, reason] = [current, wanted, first.codedDetail];
+  let allowed = current;
+  let refused = wanted;
+  let reason = first.codedDetail;
   while (refused - allowed > 1) {
     const middle = Math.floor((allowed + refused) / 2);
     const refusal = refusalAt(middle);

@@ -1,4 +1,4 @@
-import { pointerPart } from '../../../../protocol/json-pointer.ts';
+import { pointerPart } from '../../../../protocol/foundation/json-pointer.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import type { VersionChange, VersionDiff } from '../../../../protocol/schemas/workloads/version-diff.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';

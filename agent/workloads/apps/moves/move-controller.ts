@@ -1,8 +1,8 @@
-import { staleReason } from '../../../../protocol/container-status.ts';
 import type { HostId, OperationId } from '../../../../protocol/ids.ts';
 import type { HostIntent } from '../../../../protocol/schemas/foundation/host.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RebalanceRecord } from '../../../../protocol/schemas/workloads/move.ts';
+import { staleReason } from '../../../../protocol/workloads/container-status.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
@@ -122,7 +122,8 @@ export class MoveController {
   /** Restarts the primaries that stay on a draining host. They hand over when they stop, and return as standbys. */
   async #handOver(hostId: HostId, signal: AbortSignal): Promise<void> {
     const { catalog, view, hosts, clock } = this.#deps;
-    const [records, all] = [catalogViewOf(catalog), view.containers()];
+    const records = catalogViewOf(catalog);
+    const all = view.containers();
     for (const c of all.filter((each) => each.hostId === hostId && staleReason(each) === undefined)) {
       if (this.#restarted.has(c.id) || !mustHandOver(records, c, all) || whyMustKeepRunning(records, c, all)) continue;
       await hosts.power(hostId, c.id, 'restart', { signal });

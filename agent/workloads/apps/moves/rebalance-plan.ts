@@ -1,8 +1,8 @@
+import { isReservedForOther } from '../../../../protocol/foundation/private-cluster.ts';
+import { isUnwantedWorker } from '../../../../protocol/foundation/worker-labels.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
-import { isReservedForOther } from '../../../../protocol/private-cluster.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Move } from '../../../../protocol/schemas/foundation/operation.ts';
-import { isUnwantedWorker } from '../../../../protocol/worker-labels.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
 import { match } from '../../../foundation/hosts/core/constraints.ts';
 import type { HostView, MeshView } from '../../../foundation/hosts/mesh-view.ts';

@@ -1,9 +1,9 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { extrasOf, extrasWithPointers, pinnedImageOf } from '../../../../protocol/extra-containers.ts';
-import { resolvedImage } from '../../../../protocol/image-reference.ts';
+import { resolvedImage } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { ExtraSpec, Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { extrasOf, extrasWithPointers, pinnedImageOf } from '../../../../protocol/workloads/extra-containers.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import type { AppsPlatform, ImageUser, ResolvedImage } from '../api.ts';
 

@@ -64,7 +64,8 @@ export const rolloutRoutes = defineRoutes<AppsPlatform>('rollouts', (api, { plat
     example: { cluster: 'default' },
     returns: { 202: Operation },
     handle(request, reply) {
-      const [{ action, ...app }, { cluster = 'default', traffic, ...which }] = [request.params, request.body];
+      const { action, ...app } = request.params;
+      const { cluster = 'default', traffic, ...which } = request.body;
       const rollout = { ...app, cluster, ...which };
       if (action === 'traffic')
         return runOperation(platform, request, reply, { kind: 'app.traffic', ...rollout, traffic: traffic ?? {} });

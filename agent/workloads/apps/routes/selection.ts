@@ -1,12 +1,12 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { TAG_PATTERN } from '../../../../protocol/image-reference.ts';
-import { parseSelector } from '../../../../protocol/label-selector.ts';
+import { TAG_PATTERN } from '../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { BulkAction, SelectedApp } from '../../../../protocol/schemas/workloads/app-selection.ts';
 import { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { parseSelector } from '../../../../protocol/workloads/label-selector.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { inReadableStacks } from '../../../foundation/http/permission.ts';
 import type { AppsPlatform } from '../api.ts';

@@ -1,7 +1,7 @@
+import { isReservedForOther } from '../../../../protocol/foundation/private-cluster.ts';
 import { type HostId, newId, type ReservationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { isReservedForOther } from '../../../../protocol/private-cluster.ts';
 import type { PublishedPort } from '../../../../protocol/schemas/foundation/host.ts';
 import {
   REFUSAL_DETAIL_MAX,
@@ -204,7 +204,8 @@ function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | unde
     return never('low-disk', msg('placement.filled-disk', { app: `${requirement.stack}/${requirement.app}` }));
   const { hasImage, diskFreeBytes = PULL_FREE_BYTES_MIN } = facts;
   if (hasImage || diskFreeBytes >= PULL_FREE_BYTES_MIN) return undefined;
-  const [free, needed] = [formatBytesRoundedDown(diskFreeBytes), formatBytesRoundedDown(PULL_FREE_BYTES_MIN)];
+  const free = formatBytesRoundedDown(diskFreeBytes);
+  const needed = formatBytesRoundedDown(PULL_FREE_BYTES_MIN);
   return never('low-disk', msg('placement.low-disk', { free, needed }));
 }
 

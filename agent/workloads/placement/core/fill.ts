@@ -175,7 +175,8 @@ export function labelValue(label: string, text: string): Message {
 
 function compare(a: Contender, b: Contender, order: readonly Criterion[]): number {
   for (const { value } of order) {
-    const [left, right] = [value(a), value(b)];
+    const left = value(a);
+    const right = value(b);
     // Do not subtract: two label values without a weight both score Infinity.
     if (left !== right) return left < right ? -1 : 1;
   }

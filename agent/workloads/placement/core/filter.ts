@@ -1,7 +1,8 @@
+import { isReservedForOther } from '../../../../protocol/foundation/private-cluster.ts';
+import { isUnwantedWorker } from '../../../../protocol/foundation/worker-labels.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { isReservedForOther } from '../../../../protocol/private-cluster.ts';
 import type { Constraint } from '../../../../protocol/schemas/foundation/common.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import {
@@ -9,7 +10,6 @@ import {
   type Refusal,
   type RefusalRule,
 } from '../../../../protocol/schemas/foundation/operation.ts';
-import { isUnwantedWorker } from '../../../../protocol/worker-labels.ts';
 import { match } from '../../../foundation/hosts/core/constraints.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { extraPlatformMismatch, platformMismatch } from './platforms.ts';
@@ -213,8 +213,10 @@ function byTwoChoices(hosts: readonly HostView[], rng: () => number): HostView[]
   const draw = () => Math.floor(rng() * left.length);
   const order: HostView[] = [];
   while (left.length > 0) {
-    const [one, other] = [draw(), draw()];
-    const [a, b] = [left[one], left[other]];
+    const one = draw();
+    const other = draw();
+    const a = left[one];
+    const b = left[other];
     const index = a !== undefined && b !== undefined && headroom(b) > headroom(a) ? other : one;
     order.push(...left.splice(index, 1));
   }

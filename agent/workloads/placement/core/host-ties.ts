@@ -1,8 +1,8 @@
-import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { isDockerSocket, overlaps } from '../../../../protocol/system-paths.ts';
+import { fromAllContainers } from '../../../../protocol/workloads/extra-containers.ts';
+import { isDockerSocket, overlaps } from '../../../../protocol/workloads/system-paths.ts';
 
 /** The labels and variables by which proxies and schedulers find containers. */
 const DISCOVERY_KEY = /^(traefik\.|caddy($|[._])|easyhaproxy\.|tsdproxy\.|ofelia\.|autoheal$|VIRTUAL_HOST$)/;

@@ -1,6 +1,6 @@
 import type { ContainerId, ReservationId } from '../../../../protocol/ids.ts';
-import { replicaReservationOf } from '../../../../protocol/replica-resources.ts';
 import type { PublishedPort } from '../../../../protocol/schemas/foundation/host.ts';
+import { replicaReservationOf } from '../../../../protocol/workloads/replica-resources.ts';
 import { countedBytes } from './memory-use.ts';
 import { fitsSpecs, type PortKey, portKey } from './ports.ts';
 import type { Award, Claim } from './types.ts';
@@ -105,7 +105,8 @@ export function totals(ledger: Ledger): Totals {
   const claimed = sizeOf(ledger, ledger.claims.keys());
   const sum = { promisedBytes: claimed.bytes, promisedCpuMilli: claimed.cpuMilli, heldBytes: 0, heldCpuMilli: 0 };
   for (const { victims, successors } of ledger.handovers) {
-    const [before, after] = [sizeOf(ledger, victims), sizeOf(ledger, successors)];
+    const before = sizeOf(ledger, victims);
+    const after = sizeOf(ledger, successors);
     sum.promisedBytes -= Math.min(before.bytes, after.bytes);
     sum.promisedCpuMilli -= Math.min(before.cpuMilli, after.cpuMilli);
   }

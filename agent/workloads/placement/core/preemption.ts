@@ -1,7 +1,7 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { outranks, type Rank } from '../../../../protocol/priority.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
+import { outranks, type Rank } from '../../../../protocol/workloads/priority.ts';
 import type { AuctionOutcome, Placement } from './auction-types.ts';
 import { describeDisplaced, displacedBy } from './displacement-cost.ts';
 import type { Offer } from './types.ts';

@@ -1,7 +1,7 @@
-import { replicaReservationOf } from '../../../../protocol/replica-resources.ts';
 import type { Cluster } from '../../../../protocol/schemas/foundation/cluster.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Affinity, Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { replicaReservationOf } from '../../../../protocol/workloads/replica-resources.ts';
 import { entryBytesOf } from './entry-bytes.ts';
 import { resolvedSpec } from './resolved-spec.ts';
 import type { Requirement } from './types.ts';

@@ -78,7 +78,8 @@ export function shareLimits(ledger: Ledger, request: Ask, facts: ShareFacts, por
     return { used, others, share, capacity, slots: Math.max(0, Math.floor((share - used) / sizeOf(requirement))) };
   };
 
-  const [claims, reservations] = [[...ledger.claims.values()], [...ledger.reservations.values()]];
+  const claims = [...ledger.claims.values()];
+  const reservations = [...ledger.reservations.values()];
   const held = reservations.flatMap(({ slots, ...use }) => slots.map((ports) => ({ ...use, ports })));
   const counted = limitsOf(request, facts, portRange)
     .filter(({ sizeOf }) => sizeOf(requirement) > 0)

@@ -80,7 +80,8 @@ export function cpuMessage(numbers: {
   readonly heldCpuMilli: number;
 }): Message {
   const { neededCpuMilli, totalCpuMilli, promisedCpuMilli, heldCpuMilli } = numbers;
-  const [needed, total] = [cores(neededCpuMilli), cores(totalCpuMilli)];
+  const needed = cores(neededCpuMilli);
+  const total = cores(totalCpuMilli);
   if (neededCpuMilli > totalCpuMilli) return msg('placement.cpu-exceeds-host', { needed, total });
   const free = cores(totalCpuMilli - promisedCpuMilli - heldCpuMilli);
   const limit = msg('placement.not-enough', { needed, free, total, reserved: cores(promisedCpuMilli) });

@@ -1,9 +1,9 @@
 import type { ContainerId, HostId, OperationId, ReservationId } from '../../../../protocol/ids.ts';
-import type { Priority, Rank } from '../../../../protocol/priority.ts';
 import type { Constraint } from '../../../../protocol/schemas/foundation/common.ts';
 import type { PublishedPort } from '../../../../protocol/schemas/foundation/host.ts';
 import type { Refusal } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Affinity, PortSpec, ResolvedSpec, Spread } from '../../../../protocol/schemas/workloads/version.ts';
+import type { Priority, Rank } from '../../../../protocol/workloads/priority.ts';
 
 /** The resources and placement rules of one replica. */
 export interface Requirement {

@@ -1,6 +1,6 @@
 import type { ContainerId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { outranks, type Rank } from '../../../../protocol/priority.ts';
+import { outranks, type Rank } from '../../../../protocol/workloads/priority.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { type Ledger, type Size, sizeOf, totals } from './ledger.ts';
 import { type Limit, slotLimits } from './slot-limits.ts';

@@ -1,5 +1,5 @@
-import { withoutRepeats } from '../../../../protocol/crash-loop.ts';
 import { formatMessage, type Message, msg, verbatim } from '../../../../protocol/messages/message.ts';
+import { withoutRepeats } from '../../../../protocol/workloads/crash-loop.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { FAILURES_AFTER_READY_MAX, type ManagedContainer, NO_CALL, type Reason, runsOnce } from './container.ts';
 import type { ContainerEvent, Effect } from './messages.ts';

@@ -1,7 +1,7 @@
-import { extrasOf } from '../../../../protocol/extra-containers.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { extrasOf } from '../../../../protocol/workloads/extra-containers.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 
 type Spec = Pick<Version['spec'], 'files' | 'sidecars' | 'initContainers'>;

@@ -1,5 +1,5 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import { parseImageReference } from '../../../../protocol/image-reference.ts';
+import { parseImageReference } from '../../../../protocol/images/image-reference.ts';
 import type { ListedImage } from '../../../foundation/docker/core/engine-usage.ts';
 
 /** The local name of the image that `pause-image.ts` builds. Change the tag whenever its content changes. */

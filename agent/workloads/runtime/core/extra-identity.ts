@@ -1,5 +1,5 @@
-import { extraName, extrasOf, pinnedImageOf } from '../../../../protocol/extra-containers.ts';
 import type { StoredExtra } from '../../../../protocol/schemas/workloads/version.ts';
+import { extraName, extrasOf, pinnedImageOf } from '../../../../protocol/workloads/extra-containers.ts';
 import type { ContainerIdentity } from './container.ts';
 
 /** Describes a sidecar or init container like a main container, so that the same code fetches its image and mounts its files. */

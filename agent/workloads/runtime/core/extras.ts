@@ -1,6 +1,6 @@
-import { extraName, extrasOf, MAIN, PAUSE } from '../../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { ExtraState } from '../../../../protocol/schemas/foundation/host.ts';
+import { extraName, extrasOf, MAIN, PAUSE } from '../../../../protocol/workloads/extra-containers.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { BACKOFF_CAP_MS, BACKOFF_RESET_MS, restartDelayMs } from './backoff.ts';
 import { FAILURES_MAX, type ManagedContainer, type Reason, SETTLE_MS } from './container.ts';

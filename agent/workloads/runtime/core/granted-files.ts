@@ -1,5 +1,5 @@
-import { isGrantable, isWithin, pathsOverlap } from '../../../../protocol/host-grants.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import { isGrantable, isWithin, pathsOverlap } from '../../../../protocol/tenancy/host-grants.ts';
 
 /** A file on the host. A link is not followed. */
 export interface HostFile {
@@ -70,7 +70,8 @@ export function problemOfSandbox(
   ownMounts: readonly HostMount[],
 ): Message | undefined {
   const path = paths.find((each) => {
-    const [real, seen] = [locate(each, hostMounts), locate(each, ownMounts)];
+    const real = locate(each, hostMounts);
+    const seen = locate(each, ownMounts);
     return real?.device !== seen?.device || real?.root !== seen?.root;
   });
   return path === undefined ? undefined : msg('grants.is-hidden', { path });

@@ -1,5 +1,5 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import { parseImageReference, parseResolvedImage } from '../../../../protocol/image-reference.ts';
+import { parseImageReference, parseResolvedImage } from '../../../../protocol/images/image-reference.ts';
 
 /** The image of an app version or a container. */
 export interface ImageUse {

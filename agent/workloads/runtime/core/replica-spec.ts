@@ -1,6 +1,10 @@
-import { mapExtras } from '../../../../protocol/extra-containers.ts';
 import type { ResolvedSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { expandTemplates, type TemplateHost, templateValuesOf } from '../../../../protocol/swarm-templates.ts';
+import { mapExtras } from '../../../../protocol/workloads/extra-containers.ts';
+import {
+  expandTemplates,
+  type TemplateHost,
+  templateValuesOf,
+} from '../../../../protocol/workloads/swarm-templates.ts';
 import type { ContainerIdentity } from './container.ts';
 import { defaultHostname, fitHostname } from './hostname.ts';
 

@@ -1,6 +1,6 @@
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { replicaLimitsOf, replicaReservationOf } from '../../../../protocol/replica-resources.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
+import { replicaLimitsOf, replicaReservationOf } from '../../../../protocol/workloads/replica-resources.ts';
 import {
   type ContainerIdentity,
   type Lifecycle,

@@ -1,6 +1,6 @@
-import { extrasOf } from '../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
+import { extrasOf } from '../../../../protocol/workloads/extra-containers.ts';
 import type { ContainerIdentity, ManagedContainer, ShutdownReason } from './container.ts';
 import { graceMs, STOP_GRACE_MS } from './transitions.ts';
 

@@ -1,7 +1,7 @@
-import { extraName, extrasOf, PAUSE } from '../../../../protocol/extra-containers.ts';
 import type { ContainerId } from '../../../../protocol/ids.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
+import { extraName, extrasOf, PAUSE } from '../../../../protocol/workloads/extra-containers.ts';
 import type { Controller, Controllers, Result } from '../../../foundation/lib/controllers/controller.ts';
 import { type ContainerIdentity, engineIdOf, type ManagedContainer, type Reason } from '../core/container.ts';
 import {

@@ -26,7 +26,8 @@ export class DiskShortage {
   }
 
   update(disks: readonly Disk[]): void {
-    const [before, nowMs] = [this.#areas, this.#clock.monotonicMs()];
+    const before = this.#areas;
+    const nowMs = this.#clock.monotonicMs();
     const due: DiskArea[] = [];
     this.#areas = new Map();
     for (const { areas, total, free } of disks) {

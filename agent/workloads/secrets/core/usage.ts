@@ -1,10 +1,10 @@
 import { type FieldError, ShoalError } from '../../../../protocol/errors.ts';
-import { extrasWithPointers } from '../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isActive } from '../../../../protocol/run-state.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { SecretRecord } from '../../../../protocol/schemas/workloads/secret.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { extrasWithPointers } from '../../../../protocol/workloads/extra-containers.ts';
+import { isActive } from '../../../../protocol/workloads/run-state.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { modeOf } from '../../apps/core/modes.ts';
 import { readVersion } from '../../apps/core/versions.ts';

@@ -1,9 +1,9 @@
 import { useReducer, useState } from 'preact/hooks';
+import { shellQuote } from '../../../../protocol/foundation/shell-quote.ts';
 import type { Backup } from '../../../../protocol/schemas/data/backups/backup.ts';
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
-import { shellQuote } from '../../../../protocol/shell-quote.ts';
-import { splitCommand } from '../../../../protocol/split-command.ts';
+import { splitCommand } from '../../../../protocol/workloads/split-command.ts';
 import { can } from '../../../store/permissions.ts';
 import { backupText as text } from '../../../text/backup-text.ts';
 import { fieldText } from '../../../text/field-text.ts';

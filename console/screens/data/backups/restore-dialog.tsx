@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { isName } from '../../../../protocol/names.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import type { Backup } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { RestorePlan } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { RecoveryRange } from '../../../../protocol/schemas/data/database.ts';

@@ -1,6 +1,6 @@
 import type { ApiBody } from '../../../../protocol/api-client.ts';
-import { FORK_LIMITS, type ForkLimit } from '../../../../protocol/fork-limits.ts';
-import { isName, isVolumeName } from '../../../../protocol/names.ts';
+import { FORK_LIMITS, type ForkLimit } from '../../../../protocol/data/fork-limits.ts';
+import { isName, isVolumeName } from '../../../../protocol/foundation/names.ts';
 import type { Backup } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { BackupSchedule } from '../../../../protocol/schemas/data/backups/schedule.ts';
 import { parseDuration, writeDuration } from '../../../../protocol/units.ts';

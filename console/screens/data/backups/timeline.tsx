@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
-import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { AccessAction } from '../../../../protocol/foundation/actions.ts';
 import type { Backup } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { BackupSchedule } from '../../../../protocol/schemas/data/backups/schedule.ts';
 import { formatBytes } from '../../../../protocol/units.ts';

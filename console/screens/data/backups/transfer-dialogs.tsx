@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { decryptBackup, encryptBackup, PASSPHRASE_LENGTH_MIN } from '../../../../protocol/backup-file.ts';
-import { isName, isVolumeName } from '../../../../protocol/names.ts';
+import { decryptBackup, encryptBackup, PASSPHRASE_LENGTH_MIN } from '../../../../protocol/data/backup-file.ts';
+import { isName, isVolumeName } from '../../../../protocol/foundation/names.ts';
 import type { Backup } from '../../../../protocol/schemas/data/backups/backup.ts';
 import { call, open } from '../../../api/client.ts';
 import { compressed, readWhole, saveFile, TRANSFER_MS } from '../../../api/files.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { databaseEngines } from '../../../../protocol/database-engines.ts';
+import { databaseEngines } from '../../../../protocol/data/database-engines.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import { call, open } from '../../../api/client.ts';
 import { compressed, readWhole, saveFile, TRANSFER_MS } from '../../../api/files.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { LINK_VARIABLE_PATTERN, linkVariables, READ_VARIABLE } from '../../../../protocol/link-variables.ts';
+import { LINK_VARIABLE_PATTERN, linkVariables, READ_VARIABLE } from '../../../../protocol/data/link-variables.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import type { DatabaseLink, LinkResult } from '../../../../protocol/schemas/data/database-link.ts';
 import { call } from '../../../api/client.ts';

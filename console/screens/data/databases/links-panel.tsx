@@ -1,4 +1,4 @@
-import { connectionStringOf } from '../../../../protocol/database-engines.ts';
+import { connectionStringOf } from '../../../../protocol/data/database-engines.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
 import { linkTo } from '../../../store/link.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
+import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/foundation/private-cluster.ts';
 import type { JoinCommand } from '../../../../protocol/schemas/foundation/join-token.ts';
 import { call } from '../../../api/client.ts';
 import { isCount } from '../../../format/name.ts';

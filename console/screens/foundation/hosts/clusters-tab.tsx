@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { parseConstraint, writeConstraint } from '../../../../protocol/constraints.ts';
-import { isName } from '../../../../protocol/names.ts';
+import { parseConstraint, writeConstraint } from '../../../../protocol/foundation/constraints.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import type { Cluster } from '../../../../protocol/schemas/foundation/cluster.ts';
 import { call } from '../../../api/client.ts';
 import { edit } from '../../../api/edit.ts';

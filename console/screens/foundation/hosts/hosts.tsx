@@ -1,4 +1,4 @@
-import { isBehind } from '../../../../protocol/is-behind.ts';
+import { isBehind } from '../../../../protocol/fleet/is-behind.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { formatBytes, formatCores } from '../../../../protocol/units.ts';
 import { formatCpu } from '../../../format/cpu.ts';

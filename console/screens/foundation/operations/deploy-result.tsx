@@ -1,6 +1,6 @@
-import { namedFirst, urlToOpen } from '../../../../protocol/main-url.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import type { SecretRestart } from '../../../../protocol/schemas/workloads/secret.ts';
+import { namedFirst, urlToOpen } from '../../../../protocol/stacks/main-url.ts';
 import { operationState } from '../../../format/state.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useOperation } from '../../../store/lists.ts';

@@ -1,4 +1,4 @@
-import { importChoicesOf } from '../../../../protocol/import-choices.ts';
+import { importChoicesOf } from '../../../../protocol/data/import-choices.ts';
 import { isSequential, type Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { call } from '../../../api/client.ts';
 import { databaseText } from '../../../text/database-text.ts';

@@ -1,6 +1,6 @@
-import { newVersionPercent } from '../../../../protocol/rollout-phase.ts';
 import type { RolloutAction } from '../../../../protocol/schemas/workloads/app.ts';
 import type { RolloutView } from '../../../../protocol/schemas/workloads/rollout.ts';
+import { newVersionPercent } from '../../../../protocol/workloads/rollout-phase.ts';
 import { call } from '../../../api/client.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { writeMatch } from '../../../format/traffic.ts';

@@ -1,7 +1,7 @@
+import type { StepRow } from '../../../../protocol/foundation/step-rows.ts';
+import { holdOf, stepRows } from '../../../../protocol/foundation/step-rows.ts';
 import type { Detail } from '../../../../protocol/messages/message.ts';
 import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { StepRow } from '../../../../protocol/step-rows.ts';
-import { holdOf, stepRows } from '../../../../protocol/step-rows.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { linkTo } from '../../../store/link.ts';

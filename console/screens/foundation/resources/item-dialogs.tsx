@@ -1,7 +1,7 @@
 import { type ComponentChildren, Fragment } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { Errors } from 'typebox/value';
-import { actionOf } from '../../../../protocol/actions.ts';
+import { actionOf } from '../../../../protocol/foundation/actions.ts';
 import { ResourceClient, routeOf } from '../../../../protocol/resources/client.ts';
 import type { AnyValues, Field, Fields } from '../../../../protocol/resources/fields.ts';
 import type { ResourceKind, ResourceTypes } from '../../../../protocol/resources/resource.ts';

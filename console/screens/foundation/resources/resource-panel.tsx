@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { actionOf } from '../../../../protocol/actions.ts';
+import { actionOf } from '../../../../protocol/foundation/actions.ts';
 import { routeOf } from '../../../../protocol/resources/client.ts';
 import { listColumnsOf } from '../../../../protocol/resources/columns.ts';
 import type { ResourceKind, ResourceTypes, TypeOf } from '../../../../protocol/resources/resource.ts';

@@ -1,4 +1,4 @@
-import { actionOf } from '../../../../protocol/actions.ts';
+import { actionOf } from '../../../../protocol/foundation/actions.ts';
 import type { ResourceKind, ResourceTypes } from '../../../../protocol/resources/resource.ts';
 import { can } from '../../../store/permissions.ts';
 import { useItem } from '../../../store/resource.ts';

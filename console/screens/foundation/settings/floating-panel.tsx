@@ -1,7 +1,7 @@
-import { parseFloatingPort } from '../../../../protocol/floating-ports.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { FloatingAddress } from '../../../../protocol/schemas/traffic/floating.ts';
+import { parseFloatingPort } from '../../../../protocol/traffic/floating-ports.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { call } from '../../../api/client.ts';
 import { FieldReader, words } from '../../../format/field-reader.ts';
 import { route } from '../../../format/row-formats.ts';

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
+import { scopeOf } from '../../../../protocol/health/silence-scope.ts';
 import type { Silence } from '../../../../protocol/schemas/health/silence.ts';
-import { scopeOf } from '../../../../protocol/silence-scope.ts';
 import { formatDuration } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { formatDateTime } from '../../../format/time.ts';

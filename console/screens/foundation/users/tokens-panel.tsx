@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { isName } from '../../../../protocol/names.ts';
 import type { ListedAccessToken } from '../../../../protocol/schemas/foundation/user.ts';
 import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import { call } from '../../../api/client.ts';

@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
-import { needsAttention } from '../../../../protocol/problem-kinds.ts';
+import { needsAttention } from '../../../../protocol/health/problem-kinds.ts';
 import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { operationState } from '../../../format/state.ts';
 import { linkTo } from '../../../store/link.ts';

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { RECENT_APPS_MAX, RECENT_HOURS } from '../../../../protocol/recent-traffic.ts';
 import type { HourlyCounts, RecentTraffic } from '../../../../protocol/schemas/traffic/traffic.ts';
+import { RECENT_APPS_MAX, RECENT_HOURS } from '../../../../protocol/traffic/recent-traffic.ts';
 import { useItem } from '../../../store/resource.ts';
 import { homeText } from '../../../text/home-text.ts';
 import { language } from '../../../text/text.ts';

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { RecentTraffic } from '../../../../protocol/schemas/traffic/traffic.ts';
-import { deployStatusOf, isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { deployStatusOf, isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { formatImage } from '../../../format/image.ts';
 import { linkTo } from '../../../store/link.ts';
 import { homeText } from '../../../text/home-text.ts';

@@ -1,9 +1,9 @@
-import { isSiteUrl, urlToOpen } from '../../../../protocol/main-url.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { AppItem } from '../../../../protocol/schemas/workloads/app.ts';
-import { deployStatusOf, isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stack-parts.ts';
+import { isSiteUrl, urlToOpen } from '../../../../protocol/stacks/main-url.ts';
+import { deployStatusOf, isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stacks/stack-parts.ts';
 import { healthState } from '../../../format/state.ts';
 import { severityOf } from '../../../format/tone.ts';
 

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { parseReplicationTarget, replicationTargetText } from '../../../../protocol/replication-target.ts';
+import { parseReplicationTarget, replicationTargetText } from '../../../../protocol/images/replication-target.ts';
 import type { Replication, ReplicationRequest } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { call } from '../../../api/client.ts';
 import { refresh } from '../../../store/resource.ts';

@@ -1,4 +1,4 @@
-import { requestDuration } from '../../../../protocol/access-log-text.ts';
+import { requestDuration } from '../../../../protocol/inspection/access-log-text.ts';
 import type { AccessLogLine } from '../../../../protocol/schemas/inspection/access-log.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import { formatBytes, parseDuration } from '../../../../protocol/units.ts';

@@ -1,4 +1,4 @@
-import { partsOf } from '../../../../protocol/escapes.ts';
+import { partsOf } from '../../../../protocol/inspection/escapes.ts';
 
 /** A run of text with one style. */
 export interface Segment {

@@ -1,5 +1,5 @@
-import { AROUND_MS } from '../../../../protocol/access-log-text.ts';
 import type { ApiQuery } from '../../../../protocol/api-client.ts';
+import { AROUND_MS } from '../../../../protocol/inspection/access-log-text.ts';
 
 /** The log filters as they are stored in the URL. An unset filter is an empty string. */
 export interface LogFilters {

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { extraNameIn } from '../../../../protocol/extra-containers.ts';
 import type { LogLine, LogMissing } from '../../../../protocol/schemas/inspection/logs.ts';
+import { extraNameIn } from '../../../../protocol/workloads/extra-containers.ts';
 import { formatDateTime } from '../../../format/time.ts';
 import type { AppName } from '../../../store/lists.ts';
 import type { LogRow } from '../../../store/log-buffer.ts';

@@ -1,5 +1,5 @@
-import { extraNameIn } from '../../../../protocol/extra-containers.ts';
 import type { LogEntry, LogLine } from '../../../../protocol/schemas/inspection/logs.ts';
+import { extraNameIn } from '../../../../protocol/workloads/extra-containers.ts';
 import { plain } from './ansi.ts';
 import { localInput } from './log-filters.ts';
 

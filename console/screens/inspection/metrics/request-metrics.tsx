@@ -1,6 +1,6 @@
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { PathTraffic, TrafficHistory } from '../../../../protocol/schemas/traffic/traffic.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import '../../../style/charts.css';
 import type { AppName } from '../../../store/lists.ts';
 import { useItem } from '../../../store/resource.ts';

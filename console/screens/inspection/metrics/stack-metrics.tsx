@@ -1,6 +1,6 @@
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { formatBytes, formatCores } from '../../../../protocol/units.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { useEach } from '../../../store/resource.ts';
 import '../../../style/charts.css';
 import { chartText } from '../../../text/chart-text.ts';

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
-import { selectContainer } from '../../../../protocol/extra-containers.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { ShellSession, ShellTicket } from '../../../../protocol/schemas/inspection/shell.ts';
-import { splitCommand } from '../../../../protocol/split-command.ts';
+import { selectContainer } from '../../../../protocol/workloads/extra-containers.ts';
+import { splitCommand } from '../../../../protocol/workloads/split-command.ts';
 import { call } from '../../../api/client.ts';
 import { problemOf } from '../../../api/problem.ts';
 import { useList } from '../../../store/resource.ts';

@@ -1,6 +1,12 @@
 import type { ApiQuery } from '../../../../protocol/api-client.ts';
-import { buildDurationMs, commitOf, deployStateOf, queueName, refName } from '../../../../protocol/build-summary.ts';
 import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
+import {
+  buildDurationMs,
+  commitOf,
+  deployStateOf,
+  queueName,
+  refName,
+} from '../../../../protocol/stacks/build-summary.ts';
 import { formatElapsed } from '../../../format/time.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { nowMs } from '../../../store/clock.ts';

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
-import { deploysOf, queueName, reusedBuildOf } from '../../../../protocol/build-summary.ts';
 import type { Build, BuildDeploy } from '../../../../protocol/schemas/stacks/build.ts';
+import { deploysOf, queueName, reusedBuildOf } from '../../../../protocol/stacks/build-summary.ts';
 import { formatBytes, writeCores } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';

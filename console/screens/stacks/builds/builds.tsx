@@ -1,6 +1,6 @@
-import { queueName, refPatterns } from '../../../../protocol/build-summary.ts';
 import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import { queueName, refPatterns } from '../../../../protocol/stacks/build-summary.ts';
 import { SectionHead } from '../../../shell/section-head.tsx';
 import { linkTo } from '../../../store/link.ts';
 import { useList } from '../../../store/resource.ts';

@@ -1,3 +1,6 @@
+import { isName } from '../../../../protocol/foundation/names.ts';
+import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
+import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import {
   type BuildSettings,
   hasNewToken,
@@ -7,11 +10,8 @@ import {
   settingsOf,
   specOf,
   unreadableSettings,
-} from '../../../../protocol/build-settings.ts';
-import { type DefinitionName, queueName } from '../../../../protocol/build-summary.ts';
-import { isName } from '../../../../protocol/names.ts';
-import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
-import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
+} from '../../../../protocol/stacks/build-settings.ts';
+import { type DefinitionName, queueName } from '../../../../protocol/stacks/build-summary.ts';
 import { call } from '../../../api/client.ts';
 import { unlessMissing } from '../../../api/problem.ts';
 import { buildText } from '../../../text/build-text.ts';

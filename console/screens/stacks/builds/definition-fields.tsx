@@ -1,4 +1,4 @@
-import { specOf } from '../../../../protocol/build-settings.ts';
+import { specOf } from '../../../../protocol/stacks/build-settings.ts';
 import { call } from '../../../api/client.ts';
 import { useApps, useStacks } from '../../../store/lists.ts';
 import { useList } from '../../../store/resource.ts';

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { type DefinitionName, queueName } from '../../../../protocol/build-summary.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
+import { type DefinitionName, queueName } from '../../../../protocol/stacks/build-summary.ts';
 import { open } from '../../../api/client.ts';
 import { problemOf } from '../../../api/problem.ts';
 import { linkTo } from '../../../store/link.ts';

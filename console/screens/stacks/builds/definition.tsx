@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
-import { settingsOf } from '../../../../protocol/build-settings.ts';
-import { type DefinitionName, queueName, refPatterns } from '../../../../protocol/build-summary.ts';
 import type { BuildDefinition, BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import { settingsOf } from '../../../../protocol/stacks/build-settings.ts';
+import { type DefinitionName, queueName, refPatterns } from '../../../../protocol/stacks/build-summary.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useItem } from '../../../store/resource.ts';

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { AccessAction } from '../../../../protocol/foundation/actions.ts';
 import { openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 

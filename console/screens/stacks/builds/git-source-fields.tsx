@@ -3,7 +3,7 @@ import {
   hasNewToken,
   type LoginSettings,
   SETTING_EXAMPLES,
-} from '../../../../protocol/build-settings.ts';
+} from '../../../../protocol/stacks/build-settings.ts';
 import { useClusters } from '../../../store/lists.ts';
 import { useList } from '../../../store/resource.ts';
 import { buildText } from '../../../text/build-text.ts';

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
-import type { BuildSettings, GitFields } from '../../../../protocol/build-settings.ts';
-import { deployKeyOf } from '../../../../protocol/build-summary.ts';
 import type { GitSource } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import type { BuildSettings, GitFields } from '../../../../protocol/stacks/build-settings.ts';
+import { deployKeyOf } from '../../../../protocol/stacks/build-summary.ts';
 import { buildText } from '../../../text/build-text.ts';
 import { Facts } from '../../../ui/panel.tsx';
 import { Status } from '../../../ui/status.tsx';

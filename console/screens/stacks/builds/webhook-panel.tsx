@@ -1,6 +1,6 @@
-import { refName } from '../../../../protocol/build-summary.ts';
-import { publicOrigin } from '../../../../protocol/public-origin.ts';
 import type { BuildWebhook, WebhookDelivery } from '../../../../protocol/schemas/stacks/build-trigger.ts';
+import { refName } from '../../../../protocol/stacks/build-summary.ts';
+import { publicOrigin } from '../../../../protocol/traffic/public-origin.ts';
 import { call } from '../../../api/client.ts';
 import { useHosts } from '../../../store/lists.ts';
 import { buildText } from '../../../text/build-text.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
 import { useStacks } from '../../../store/lists.ts';
 import { useItem } from '../../../store/resource.ts';
 import { stackText } from '../../../text/stack-text.ts';

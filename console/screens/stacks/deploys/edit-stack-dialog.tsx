@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { isName } from '../../../../protocol/names.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { parseBytes, writeBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';

@@ -1,5 +1,5 @@
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
-import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useAppsOf, useContainersOf } from '../../../store/lists.ts';
 import { stackPageText as text } from '../../../text/stack-page-text.ts';

@@ -1,10 +1,10 @@
 import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
-import { DEFAULT_PARALLEL } from '../../../../protocol/bulk-action.ts';
-import { staleReason } from '../../../../protocol/container-status.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import { DEFAULT_PARALLEL } from '../../../../protocol/workloads/bulk-action.ts';
+import { staleReason } from '../../../../protocol/workloads/container-status.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { type Approver, askUser } from '../../../api/approvals.ts';
 import { call } from '../../../api/client.ts';
 import { listAll } from '../../../api/pages.ts';

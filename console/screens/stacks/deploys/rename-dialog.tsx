@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { isName } from '../../../../protocol/names.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import type { Need } from '../../../api/approval-question.ts';
 import { assumeApproval } from '../../../api/approvals.ts';
 import { call } from '../../../api/client.ts';

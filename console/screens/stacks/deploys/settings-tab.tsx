@@ -1,5 +1,5 @@
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
-import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { can } from '../../../store/permissions.ts';
 import { forkText } from '../../../text/fork-text.ts';

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
-import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { goTo } from '../../../store/router.ts';

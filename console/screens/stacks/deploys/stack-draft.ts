@@ -1,9 +1,9 @@
-import { unreadableSettings } from '../../../../protocol/build-settings.ts';
-import { isName } from '../../../../protocol/names.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import type { GitSettings } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackRequest } from '../../../../protocol/schemas/stacks/git-stack-requests.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { ComposeSource, StackExport, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import { unreadableSettings } from '../../../../protocol/stacks/build-settings.ts';
 import { parseDuration } from '../../../../protocol/units.ts';
 import { lines } from '../../../format/rules.ts';
 import { type GitDraft, gitDraftOf, isComplete, settingsOfDraft } from './git/git-draft.ts';

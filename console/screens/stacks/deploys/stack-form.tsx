@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { hasNewToken } from '../../../../protocol/build-settings.ts';
+import { hasNewToken } from '../../../../protocol/stacks/build-settings.ts';
 import { call } from '../../../api/client.ts';
 import { problemOf, unlessMissing } from '../../../api/problem.ts';
 import { DraftStore } from '../../../store/draft-store.ts';

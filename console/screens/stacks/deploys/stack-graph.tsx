@@ -1,9 +1,9 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
-import { isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stack-parts.ts';
+import { isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stacks/stack-parts.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { linkTo } from '../../../store/link.ts';
 import { can } from '../../../store/permissions.ts';
 import { useList } from '../../../store/resource.ts';

@@ -1,6 +1,6 @@
-import { sitesFirst } from '../../../../protocol/main-url.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
-import { isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stack-parts.ts';
+import { sitesFirst } from '../../../../protocol/stacks/main-url.ts';
+import { isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stacks/stack-parts.ts';
 import { linkTo } from '../../../store/link.ts';
 import { forkText } from '../../../text/fork-text.ts';
 import { sourceText } from '../../../text/source-text.ts';

@@ -1,6 +1,6 @@
-import { planRemarks } from '../../../../protocol/plan-remarks.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
+import { planRemarks } from '../../../../protocol/stacks/plan-remarks.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { formatImage } from '../../../format/image.ts';
 import { stackText } from '../../../text/stack-text.ts';
 import { t } from '../../../text/text.ts';

@@ -1,5 +1,5 @@
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
-import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
 import { useStack } from '../../../store/lists.ts';
 import { route } from '../../../store/router.ts';
 import { Domains } from '../../traffic/network/domains.tsx';

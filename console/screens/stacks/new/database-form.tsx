@@ -1,8 +1,8 @@
-import { databaseEngines, findEngine } from '../../../../protocol/database-engines.ts';
-import { LINK_VARIABLE_PATTERN, linkVariables } from '../../../../protocol/link-variables.ts';
-import { isName } from '../../../../protocol/names.ts';
+import { databaseEngines, findEngine } from '../../../../protocol/data/database-engines.ts';
+import { LINK_VARIABLE_PATTERN, linkVariables } from '../../../../protocol/data/link-variables.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import type { DatabaseEngine } from '../../../../protocol/schemas/data/database.ts';
-import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
 import { call } from '../../../api/client.ts';
 import { DraftStore } from '../../../store/draft-store.ts';
 import { linkTo } from '../../../store/link.ts';

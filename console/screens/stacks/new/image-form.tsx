@@ -1,5 +1,5 @@
 import { exposedPort } from '../../../../protocol/detect/exposed-port.ts';
-import { isName } from '../../../../protocol/names.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import { askUser } from '../../../api/approvals.ts';
 import { call } from '../../../api/client.ts';
 import { nameTaken, problemOf, unlessMissing } from '../../../api/problem.ts';

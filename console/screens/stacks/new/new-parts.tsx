@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { isName } from '../../../../protocol/names.ts';
-import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
+import { isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
 import { listAll } from '../../../api/pages.ts';
 import type { DraftStore } from '../../../store/draft-store.ts';
 import { linkTo } from '../../../store/link.ts';

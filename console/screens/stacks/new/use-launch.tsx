@@ -1,8 +1,8 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { planRemarks } from '../../../../protocol/plan-remarks.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
-import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { planRemarks } from '../../../../protocol/stacks/plan-remarks.ts';
+import { isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
 import { call } from '../../../api/client.ts';
 import { nameTaken, problemOf, problemOfNew, unlessMissing } from '../../../api/problem.ts';
 import { useStacks } from '../../../store/lists.ts';

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { isName, isVolumeName } from '../../../../protocol/names.ts';
-import { parseDriverOptions, parseNfsShare } from '../../../../protocol/volume-mounts.ts';
+import { isName, isVolumeName } from '../../../../protocol/foundation/names.ts';
+import { parseDriverOptions, parseNfsShare } from '../../../../protocol/storage/volume-mounts.ts';
 import { call } from '../../../api/client.ts';
 import { hostAndPath } from '../../../format/row-formats.ts';
 import { linkTo } from '../../../store/link.ts';

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { can } from '../../../store/permissions.ts';

@@ -1,5 +1,5 @@
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
-import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
+import { failoverDelaysMs } from '../../../../protocol/storage/standby-age.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
 import { useHosts } from '../../../store/lists.ts';
 import { t } from '../../../text/text.ts';

@@ -1,7 +1,7 @@
 import type { StandbyStatus, Volume } from '../../../../protocol/schemas/storage/volume.ts';
-import { isStaleStandby } from '../../../../protocol/standby-age.ts';
+import { isStaleStandby } from '../../../../protocol/storage/standby-age.ts';
+import { formatNfsShare } from '../../../../protocol/storage/volume-mounts.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
-import { formatNfsShare } from '../../../../protocol/volume-mounts.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { nowMs } from '../../../store/clock.ts';
 import { linkTo } from '../../../store/link.ts';

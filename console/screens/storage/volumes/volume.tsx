@@ -1,5 +1,5 @@
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useOperation } from '../../../store/lists.ts';
 import { detailText, language, t } from '../../../text/text.ts';

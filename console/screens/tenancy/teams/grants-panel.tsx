@@ -5,7 +5,7 @@ import {
   namedPrivilegeKinds,
   pathOfPrivilege,
   privileges,
-} from '../../../../protocol/team-values.ts';
+} from '../../../../protocol/tenancy/team-values.ts';
 import { call } from '../../../api/client.ts';
 import { useClusters } from '../../../store/lists.ts';
 import { teamText } from '../../../text/team-text.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
+import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/foundation/private-cluster.ts';
 import { call } from '../../../api/client.ts';
 import { useHosts } from '../../../store/lists.ts';
 import { teamText } from '../../../text/team-text.ts';

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Membership, TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
-import { teamRoles } from '../../../../protocol/team-values.ts';
+import { teamRoles } from '../../../../protocol/tenancy/team-values.ts';
 import { call } from '../../../api/client.ts';
 import { teamText } from '../../../text/team-text.ts';
 import { t } from '../../../text/text.ts';

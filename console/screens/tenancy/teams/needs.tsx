@@ -1,4 +1,4 @@
-import { privileges } from '../../../../protocol/team-values.ts';
+import { privileges } from '../../../../protocol/tenancy/team-values.ts';
 import type { Need } from '../../../api/approval-question.ts';
 import { teamText } from '../../../text/team-text.ts';
 import { Icon } from '../../../ui/icon.tsx';

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { OwnedKind, Ownership } from '../../../../protocol/schemas/tenancy/team.ts';
-import { acquirableKinds, ownedKinds } from '../../../../protocol/team-values.ts';
+import { acquirableKinds, ownedKinds } from '../../../../protocol/tenancy/team-values.ts';
 import { call } from '../../../api/client.ts';
 import { formatNetwork } from '../../../format/name.ts';
 import { useList } from '../../../store/resource.ts';

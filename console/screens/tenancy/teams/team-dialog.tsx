@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { isName } from '../../../../protocol/names.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { goTo } from '../../../store/router.ts';

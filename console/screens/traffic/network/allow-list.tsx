@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { parseDestination } from '../../../../protocol/egress.ts';
+import { parseDestination } from '../../../../protocol/foundation/egress.ts';
 import { call } from '../../../api/client.ts';
 import { destination } from '../../../format/row-formats.ts';
 import { refresh } from '../../../store/resource.ts';

@@ -1,4 +1,4 @@
-import { mainUrl } from '../../../../protocol/main-url.ts';
+import { mainUrl } from '../../../../protocol/stacks/main-url.ts';
 import { linkTo } from '../../../store/link.ts';
 import { type AppName, useRoutes } from '../../../store/lists.ts';
 import { t } from '../../../text/text.ts';

@@ -1,8 +1,8 @@
-import { isUnderLocalhost } from '../../../../protocol/localhost.ts';
-import { routeNameOf } from '../../../../protocol/route-name.ts';
+import { isUnderLocalhost } from '../../../../protocol/foundation/localhost.ts';
 import type { CertificateWarning } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { DomainCheck } from '../../../../protocol/schemas/traffic/domain-check.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import { routeNameOf } from '../../../../protocol/traffic/route-name.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { can } from '../../../store/permissions.ts';
 import { useItem, useList } from '../../../store/resource.ts';

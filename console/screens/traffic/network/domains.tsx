@@ -1,6 +1,6 @@
-import { mainUrl } from '../../../../protocol/main-url.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import { mainUrl } from '../../../../protocol/stacks/main-url.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { linkTo } from '../../../store/link.ts';
 import { can } from '../../../store/permissions.ts';
 import { domainText } from '../../../text/domain-text.ts';

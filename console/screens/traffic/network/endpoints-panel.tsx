@@ -1,6 +1,6 @@
-import { localShareOf } from '../../../../protocol/local-share.ts';
 import type { AppEndpoint } from '../../../../protocol/schemas/traffic/network.ts';
 import type { RouteEndpoint } from '../../../../protocol/schemas/traffic/route.ts';
+import { localShareOf } from '../../../../protocol/traffic/local-share.ts';
 import { linkTo } from '../../../store/link.ts';
 import type { AppName } from '../../../store/lists.ts';
 import { t } from '../../../text/text.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { isName } from '../../../../protocol/names.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import { call } from '../../../api/client.ts';
 import { refresh } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';

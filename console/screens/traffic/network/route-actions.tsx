@@ -1,5 +1,5 @@
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { call } from '../../../api/client.ts';
 import { can } from '../../../store/permissions.ts';
 import { refresh } from '../../../store/resource.ts';

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { Route, RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { type AppName, useApps } from '../../../store/lists.ts';
 import { useItem } from '../../../store/resource.ts';
 import { fieldText } from '../../../text/field-text.ts';

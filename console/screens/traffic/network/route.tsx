@@ -1,11 +1,11 @@
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import {
   NO_TIMEOUT_MS,
   type Route,
   type RouteFallback,
   type RouteOptions,
 } from '../../../../protocol/schemas/traffic/route.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { formatBytes, writeDuration } from '../../../../protocol/units.ts';
 import { linkTo } from '../../../store/link.ts';
 import type { AppName } from '../../../store/lists.ts';

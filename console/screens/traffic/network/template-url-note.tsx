@@ -1,6 +1,6 @@
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
-import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { useStacks } from '../../../store/lists.ts';
 import { can } from '../../../store/permissions.ts';
 import { domainText } from '../../../text/domain-text.ts';

@@ -4,7 +4,7 @@ import {
   alertValuesOf,
   defaultThresholds,
   readAlertSetting,
-} from '../../../../protocol/alert-settings.ts';
+} from '../../../../protocol/health/alert-settings.ts';
 import type { AlertThresholds } from '../../../../protocol/schemas/health/alert.ts';
 import { alertText } from '../../../text/alert-text.ts';
 import { t } from '../../../text/text.ts';

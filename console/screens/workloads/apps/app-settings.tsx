@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
+import { formatMetricsEndpoint, parseMetricsEndpoint } from '../../../../protocol/inspection/metrics-endpoint.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { formatMetricsEndpoint, parseMetricsEndpoint } from '../../../../protocol/metrics-endpoint.ts';
 import type { App, HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
-import { parseSleepAfter } from '../../../../protocol/sleep.ts';
+import { parseSleepAfter } from '../../../../protocol/stacks/sleep.ts';
 import { parseDurationOrSeconds, writeDuration } from '../../../../protocol/units.ts';
 import { edit } from '../../../api/edit.ts';
 import { portAndPath } from '../../../format/row-formats.ts';

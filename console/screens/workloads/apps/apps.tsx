@@ -1,8 +1,8 @@
-import { parseSelector } from '../../../../protocol/label-selector.ts';
-import { urlToOpen } from '../../../../protocol/main-url.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { AppItem } from '../../../../protocol/schemas/workloads/app.ts';
+import { urlToOpen } from '../../../../protocol/stacks/main-url.ts';
+import { parseSelector } from '../../../../protocol/workloads/label-selector.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { healthState } from '../../../format/state.ts';
 import { severityOf } from '../../../format/tone.ts';
 import { SectionHead } from '../../../shell/section-head.tsx';

@@ -1,6 +1,10 @@
 import { useState } from 'preact/hooks';
-import { type AutoscaleSetting, readAutoscale, writeAutoscale } from '../../../../protocol/autoscale-settings.ts';
 import type { AutoscalePolicy, Autoscaler } from '../../../../protocol/schemas/stacks/autoscale.ts';
+import {
+  type AutoscaleSetting,
+  readAutoscale,
+  writeAutoscale,
+} from '../../../../protocol/stacks/autoscale-settings.ts';
 import { call } from '../../../api/client.ts';
 import { type Cells, scaleSchedule } from '../../../format/row-formats.ts';
 import { lines } from '../../../format/rules.ts';

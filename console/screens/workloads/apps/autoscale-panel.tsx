@@ -1,5 +1,5 @@
-import { formatMetric, settingOf, targetsOf, writeAutoscale } from '../../../../protocol/autoscale-settings.ts';
 import type { AutoscalePolicy, AutoscaleStatus } from '../../../../protocol/schemas/stacks/autoscale.ts';
+import { formatMetric, settingOf, targetsOf, writeAutoscale } from '../../../../protocol/stacks/autoscale-settings.ts';
 import { call } from '../../../api/client.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { useEvents } from '../../../store/lists.ts';

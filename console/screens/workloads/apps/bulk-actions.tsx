@@ -1,8 +1,13 @@
 import { useEffect, useState } from 'preact/hooks';
-import { type AppResult, DEFAULT_PARALLEL, plannedResult, runBulkAction } from '../../../../protocol/bulk-action.ts';
-import { parseSelector } from '../../../../protocol/label-selector.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { BulkAction, SelectedApp } from '../../../../protocol/schemas/workloads/app-selection.ts';
+import {
+  type AppResult,
+  DEFAULT_PARALLEL,
+  plannedResult,
+  runBulkAction,
+} from '../../../../protocol/workloads/bulk-action.ts';
+import { parseSelector } from '../../../../protocol/workloads/label-selector.ts';
 import { askUser } from '../../../api/approvals.ts';
 import { call, newKey } from '../../../api/client.ts';
 import { listAll } from '../../../api/pages.ts';

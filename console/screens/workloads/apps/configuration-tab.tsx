@@ -1,5 +1,5 @@
-import { writeConstraint } from '../../../../protocol/constraints.ts';
-import { DEV_LOG } from '../../../../protocol/log-sources.ts';
+import { writeConstraint } from '../../../../protocol/foundation/constraints.ts';
+import { DEV_LOG } from '../../../../protocol/inspection/log-sources.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { HealthSpec, StoredSpec, Version } from '../../../../protocol/schemas/workloads/version.ts';

@@ -1,7 +1,7 @@
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AppItem } from '../../../../protocol/schemas/workloads/app.ts';
-import { isAsleep } from '../../../../protocol/sleep.ts';
+import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { t } from '../../../text/text.ts';
 import { lazy } from '../../../ui/lazy.tsx';
 import { Empty } from '../../../ui/panel.tsx';

@@ -1,5 +1,5 @@
-import { isActive, runDurationMs } from '../../../../protocol/run-state.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
+import { isActive, runDurationMs } from '../../../../protocol/workloads/run-state.ts';
 import { call } from '../../../api/client.ts';
 import { runTones } from '../../../format/run-tones.ts';
 import { formatElapsed } from '../../../format/time.ts';

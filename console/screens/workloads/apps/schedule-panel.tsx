@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
 import { limits } from '../../../../protocol/limits.ts';
 import { toDetail } from '../../../../protocol/messages/message.ts';
-import { checkSchedule, upcomingTick } from '../../../../protocol/schedule.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CronPolicy } from '../../../../protocol/schemas/workloads/cron.ts';
+import { checkSchedule, upcomingTick } from '../../../../protocol/workloads/schedule.ts';
 import { call } from '../../../api/client.ts';
 import { changesOf } from '../../../api/edit.ts';
 import { parseInteger } from '../../../format/rules.ts';

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import { isName, isSecretName } from '../../../../protocol/foundation/names.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { isName, isSecretName } from '../../../../protocol/names.ts';
 import type { Secret, SecretChange, SecretRestart } from '../../../../protocol/schemas/workloads/secret.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { questionOf } from '../../../api/approval-question.ts';

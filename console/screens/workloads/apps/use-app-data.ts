@@ -1,7 +1,7 @@
-import { deployOfVersion } from '../../../../protocol/deploy-history.ts';
 import type { AppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { deployOfVersion } from '../../../../protocol/stacks/deploy-history.ts';
 import { type AppName, useOperations, useStack, useStacks, useVersions } from '../../../store/lists.ts';
 import { stackPageText } from '../../../text/stack-page-text.ts';
 import { isAppOperation } from '../../foundation/operations/subject.tsx';

@@ -1,5 +1,5 @@
-import { containerNamesOf, MAIN } from '../../../../protocol/extra-containers.ts';
 import type { Container, ExtraState } from '../../../../protocol/schemas/foundation/host.ts';
+import { containerNamesOf, MAIN } from '../../../../protocol/workloads/extra-containers.ts';
 import { linkTo } from '../../../store/link.ts';
 import { route, setQuery } from '../../../store/router.ts';
 import { t } from '../../../text/text.ts';

@@ -1,5 +1,5 @@
-import { shownRolesOf } from '../../../../protocol/held-roles.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import { shownRolesOf } from '../../../../protocol/workloads/held-roles.ts';
 import { t } from '../../../text/text.ts';
 import { Badge } from '../../../ui/status.tsx';
 

@@ -1,6 +1,6 @@
 import { Locale } from 'typebox/system';
 import type { Errors } from 'typebox/value';
-import { APP_NAME_PATTERN, NAME_PATTERN } from '../../../../protocol/names.ts';
+import { APP_NAME_PATTERN, NAME_PATTERN } from '../../../../protocol/foundation/names.ts';
 import { formatBytes, formatCores, writeDuration } from '../../../../protocol/units.ts';
 import { language, t } from '../../../text/text.ts';
 

@@ -1,13 +1,10 @@
 import type Type from 'typebox';
-import { parseConstraint, writeConstraint } from '../../../../protocol/constraints.ts';
-import type { ContainerOptions, OptionName } from '../../../../protocol/container-options.ts';
-import { containerOptions, mapOptions, optionNames } from '../../../../protocol/container-options.ts';
-import { isLogFilePath } from '../../../../protocol/log-sources.ts';
-import { parseAffinity } from '../../../../protocol/parse-affinity.ts';
-import type { RouteEntry } from '../../../../protocol/route-settings.ts';
+import { parseConstraint, writeConstraint } from '../../../../protocol/foundation/constraints.ts';
+import { isLogFilePath } from '../../../../protocol/inspection/log-sources.ts';
 import type { AppMode, DeployRequest } from '../../../../protocol/schemas/workloads/app.ts';
 import type { VersionSpec, VolumeSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { parseSecretRef, writeSecretRef } from '../../../../protocol/secret-refs.ts';
+import { parseScratchMount } from '../../../../protocol/storage/volume-mounts.ts';
+import type { RouteEntry } from '../../../../protocol/traffic/route-settings.ts';
 import {
   parseBytes,
   parseCores,
@@ -16,7 +13,10 @@ import {
   writeCores,
   writeDuration,
 } from '../../../../protocol/units.ts';
-import { parseScratchMount } from '../../../../protocol/volume-mounts.ts';
+import type { ContainerOptions, OptionName } from '../../../../protocol/workloads/container-options.ts';
+import { containerOptions, mapOptions, optionNames } from '../../../../protocol/workloads/container-options.ts';
+import { parseAffinity } from '../../../../protocol/workloads/parse-affinity.ts';
+import { parseSecretRef, writeSecretRef } from '../../../../protocol/workloads/secret-refs.ts';
 import {
   eachLine,
   lines,

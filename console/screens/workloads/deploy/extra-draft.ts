@@ -1,6 +1,6 @@
 import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { parseScratchMount } from '../../../../protocol/storage/volume-mounts.ts';
 import { parseBytes, writeBytes } from '../../../../protocol/units.ts';
-import { parseScratchMount } from '../../../../protocol/volume-mounts.ts';
 import { eachLine, lines, parseEnv, writeVolume } from '../../../format/rules.ts';
 
 export type ExtraField = 'name' | 'image' | 'command' | 'env' | 'scratch' | 'memory';

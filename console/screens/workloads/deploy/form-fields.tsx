@@ -1,4 +1,4 @@
-import { optionNames } from '../../../../protocol/container-options.ts';
+import { optionNames } from '../../../../protocol/workloads/container-options.ts';
 import type { MessageKey } from '../../../text/messages.ts';
 import { t } from '../../../text/text.ts';
 import { Field } from '../../../ui/field.tsx';

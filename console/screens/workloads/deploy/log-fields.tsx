@@ -1,4 +1,4 @@
-import { DEV_LOG } from '../../../../protocol/log-sources.ts';
+import { DEV_LOG } from '../../../../protocol/inspection/log-sources.ts';
 import { lines } from '../../../format/rules.ts';
 import { logText } from '../../../text/log-text.ts';
 import { t } from '../../../text/text.ts';

@@ -1,4 +1,4 @@
-import { isName } from '../../../../protocol/names.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import type { VolumeSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { type Cells, scratch, secret } from '../../../format/row-formats.ts';
 import { fieldText } from '../../../text/field-text.ts';

@@ -1,4 +1,4 @@
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { network } from '../../../format/row-formats.ts';
 import { lines, parsePorts } from '../../../format/rules.ts';
 import { type AppName, useRoutes } from '../../../store/lists.ts';

@@ -1,4 +1,4 @@
-import { containerOptions, type OptionName, optionNames } from '../../../../protocol/container-options.ts';
+import { containerOptions, type OptionName, optionNames } from '../../../../protocol/workloads/container-options.ts';
 import {
   type Cells,
   extraHost,

@@ -1,6 +1,6 @@
-import { mainUrl } from '../../../../protocol/main-url.ts';
 import type { OfferView, Refusal } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../../../protocol/schemas/workloads/plan.ts';
+import { mainUrl } from '../../../../protocol/stacks/main-url.ts';
 import { t } from '../../../text/text.ts';
 import { MessageText } from '../../../ui/message-text.tsx';
 import { Notices } from '../../../ui/notices.tsx';

@@ -1,7 +1,7 @@
-import type { roleCheckKinds } from '../../../../protocol/role-settings.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import type { RoleSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { parseDurationOrSeconds, writeDuration } from '../../../../protocol/units.ts';
+import type { roleCheckKinds } from '../../../../protocol/workloads/role-settings.ts';
 import { lines, parseInteger } from '../../../format/rules.ts';
 
 /** The raw values of one role's fields. */

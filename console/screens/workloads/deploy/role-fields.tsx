@@ -1,5 +1,5 @@
 import { limits } from '../../../../protocol/limits.ts';
-import { roleCheckKinds } from '../../../../protocol/role-settings.ts';
+import { roleCheckKinds } from '../../../../protocol/workloads/role-settings.ts';
 import type { MessageKey } from '../../../text/messages.ts';
 import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';

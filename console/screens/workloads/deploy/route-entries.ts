@@ -1,5 +1,5 @@
-import { type RouteEntry, readRouteEntry } from '../../../../protocol/route-settings.ts';
 import type { RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
+import { type RouteEntry, readRouteEntry } from '../../../../protocol/traffic/route-settings.ts';
 import { lines } from '../../../format/rules.ts';
 
 const shortForm = (entry: RouteEntry): string => String(typeof entry === 'object' ? entry.route : entry);

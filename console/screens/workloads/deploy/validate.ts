@@ -1,9 +1,9 @@
 import Type from 'typebox';
 import { Errors } from 'typebox/value';
 import { type Detail, toDetail } from '../../../../protocol/messages/message.ts';
-import { readRouteEntry } from '../../../../protocol/route-settings.ts';
 import { Name, type Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import { DeployRequest } from '../../../../protocol/schemas/workloads/app.ts';
+import { readRouteEntry } from '../../../../protocol/traffic/route-settings.ts';
 
 /** Validation errors by JSON pointer into the request. The stack and app names use `/stack` and `/app`. */
 export type FieldErrors = ReadonlyMap<string, string>;

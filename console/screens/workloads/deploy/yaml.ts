@@ -1,7 +1,7 @@
 import { isNode, LineCounter, parse, parseDocument, stringify, YAMLError } from 'yaml';
-import { readAutoscale } from '../../../../protocol/autoscale-settings.ts';
-import { expandShorthands } from '../../../../protocol/spec-shorthands.ts';
+import { readAutoscale } from '../../../../protocol/stacks/autoscale-settings.ts';
 import { parseBytes, parseCores, parseDurationOrSeconds } from '../../../../protocol/units.ts';
+import { expandShorthands } from '../../../../protocol/workloads/spec-shorthands.ts';
 
 /** The parsed value, or a description of the error. */
 export type Parsed = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly detail: string };

@@ -1,4 +1,4 @@
-import { isDnsName, isPathPrefix } from '../../../../protocol/route-syntax.ts';
+import { isDnsName, isPathPrefix } from '../../../../protocol/traffic/route-syntax.ts';
 import { type Cells, route, stackRoute } from '../../../format/row-formats.ts';
 import { fieldText } from '../../../text/field-text.ts';
 import { LineRows, type LinesProps, type RowColumn } from './rows.tsx';

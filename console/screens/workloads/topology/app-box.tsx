@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { memo } from 'preact/compat';
-import { mainUrl } from '../../../../protocol/main-url.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import { mainUrl } from '../../../../protocol/stacks/main-url.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { containerState } from '../../../format/state.ts';
 import { linkTo } from '../../../store/link.ts';
 import { t } from '../../../text/text.ts';

@@ -1,6 +1,6 @@
 import { memo } from 'preact/compat';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { isJob } from '../../../../protocol/run-state.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { isSameList } from '../../../format/same.ts';
 import { can } from '../../../store/permissions.ts';
 import { t } from '../../../text/text.ts';

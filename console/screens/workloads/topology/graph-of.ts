@@ -1,9 +1,9 @@
-import { staleReason } from '../../../../protocol/container-status.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
-import { sourceAppsOf } from '../../../../protocol/stack-parts.ts';
-import { trafficShares } from '../../../../protocol/traffic-shares.ts';
+import { sourceAppsOf } from '../../../../protocol/stacks/stack-parts.ts';
+import { trafficShares } from '../../../../protocol/traffic/traffic-shares.ts';
+import { staleReason } from '../../../../protocol/workloads/container-status.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { arrange, type Edge, type Layout, layOut, type Size } from './layout.ts';
 import type { AppNode, ClusterNode, VersionNode } from './tree-of.ts';
 

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { AccessAction } from '../../../../protocol/foundation/actions.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { call } from '../../../api/client.ts';

@@ -15,7 +15,7 @@ import { routeRecords } from '../../../../agent/traffic/ingress/records.ts';
 import { chooseSubnet } from '../../../../agent/traffic/network/core/address-plan.ts';
 import { appAddressRecords } from '../../../../agent/traffic/network/records.ts';
 import { appRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
-import { numberToAddress, parseCidr } from '../../../../protocol/ipv4.ts';
+import { numberToAddress, parseCidr } from '../../../../protocol/foundation/ipv4.ts';
 import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
 import { MemoryMesh } from '../../../../test/framework/memory-mesh.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';

@@ -8,8 +8,8 @@ import { appAddressRecords } from '../../../../agent/traffic/network/records.ts'
 import { appRecords, stackRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
 import { engineName } from '../../../../agent/workloads/runtime/core/engine-name.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
+import { numberToAddress, parseCidr } from '../../../../protocol/foundation/ipv4.ts';
 import { type ContainerId, newId } from '../../../../protocol/ids.ts';
-import { numberToAddress, parseCidr } from '../../../../protocol/ipv4.ts';
 import { MemoryMesh } from '../../../../test/framework/memory-mesh.ts';
 import { deployed, deployOf } from '../../../../test/sim/framework/agent-scenario.ts';
 

@@ -1,4 +1,4 @@
-import { SLEEP_AFTER_MS } from '../../../../protocol/sleep.ts';
+import { SLEEP_AFTER_MS } from '../../../../protocol/stacks/sleep.ts';
 import { containersOf } from '../../../../test/framework/deploys.ts';
 import { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';

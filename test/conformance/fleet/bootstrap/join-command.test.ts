@@ -13,8 +13,8 @@ import { listenHttps } from '../../../../agent/foundation/http/https-listener.ts
 import { createServer } from '../../../../agent/foundation/http/server.ts';
 import { silentLog as log } from '../../../../agent/foundation/lib/log.ts';
 import { x509Signer } from '../../../../agent/traffic/certificates/x509-signer.ts';
+import { encodeJoinToken } from '../../../../protocol/foundation/token.ts';
 import type { TokenRecord } from '../../../../protocol/schemas/foundation/join-token.ts';
-import { encodeJoinToken } from '../../../../protocol/token.ts';
 import { FakePlatform } from '../../../framework/platform-fake.ts';
 
 /** Runs join commands with real shells, curl and TLS. The release's installer only prints what it was given. */

@@ -5,9 +5,9 @@ import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { writeMeshFile } from '../../../../agent/daemon/data-dir.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { encodeJoinToken } from '../../../../protocol/foundation/token.ts';
 import { shoal } from '../../../../protocol/generated/wire.js';
 import type { MeshId } from '../../../../protocol/ids.ts';
-import { encodeJoinToken } from '../../../../protocol/token.ts';
 
 const CHECKOUT = resolve(import.meta.dirname, '../../../..');
 const source = (path: string) => readFileSync(join(CHECKOUT, path), 'utf8');

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { FEATURES } from '../../../../protocol/features.ts';
-import { checkSignature, parsePublicKey } from '../../../../protocol/minisign.ts';
+import { checkSignature, parsePublicKey } from '../../../../protocol/fleet/minisign.ts';
+import { FEATURES } from '../../../../protocol/foundation/features.ts';
 import pins from '../../../../scripts/package.d/node-pins.json' with { type: 'json' };
 
 const ROOT = join(import.meta.dirname, '../../../..');

@@ -14,7 +14,7 @@ import type { RegistryGate } from '../../../../agent/images/registry/registry-ga
 import type { ListPath, UpstreamList } from '../../../../agent/images/registry/upstream/upstream.ts';
 import { type Digest, isDigest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 
 interface Stored extends ResolvedManifest {

@@ -18,7 +18,7 @@ import { committedConfig } from '../../../../agent/inspection/files/core/committ
 import { FILE_SCRIPT, parseEntries } from '../../../../agent/inspection/files/core/file-script.ts';
 import { serveSftp } from '../../../../agent/inspection/files/sftp/serve-sftp.ts';
 import { SftpSession } from '../../../../agent/inspection/files/sftp/sftp-session.ts';
-import { packFiles, unpackFiles } from '../../../../protocol/file-archive.ts';
+import { packFiles, unpackFiles } from '../../../../protocol/inspection/file-archive.ts';
 
 const large = randomBytes(2 * BLOCK_BYTES + 17);
 const ODD_NAME = "-r $(touch injected) '\\ é*";

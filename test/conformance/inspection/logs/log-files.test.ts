@@ -10,8 +10,8 @@ import type { LogSink } from '../../../../agent/inspection/logs/history/log-sink
 import { FileFollower } from '../../../../agent/inspection/logs/sources/file-follower.ts';
 import { ProcRoot } from '../../../../agent/inspection/logs/sources/proc-root.ts';
 import type { ContainerId } from '../../../../protocol/ids.ts';
+import { isLogFilePath } from '../../../../protocol/inspection/log-sources.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { isLogFilePath } from '../../../../protocol/log-sources.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
 import { logSourceLimits } from '../../../../protocol/schemas/inspection/log-sources.ts';
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
-import { secretSetupOf } from '../../../../protocol/build-inputs.ts';
+import { secretSetupOf } from '../../../../protocol/stacks/build-inputs.ts';
 
 it('a shell gets secrets as variables, whatever they contain', () => {
   using folder = mkdtempDisposableSync(`${tmpdir()}/shoal-`);

@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { encodeJoinToken } from '../../../../protocol/foundation/token.ts';
 import type { MeshId } from '../../../../protocol/ids.ts';
-import { encodeJoinToken } from '../../../../protocol/token.ts';
 
 const SHOAL = join(import.meta.dirname, '../../../../agent/cli/main.ts');
 /** A VPN's route in a table of its own, a default route, and what an earlier mesh has left behind. */

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { isKeptByTags } from '../../../../agent/images/registry/core/reachable.ts';
 import { matchesGlob } from '../../../../agent/images/registry/core/retention.ts';
 import { blobsOf } from '../../../../agent/images/registry/core/sizes.ts';
-import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import type { ManifestRecord } from '../../../../protocol/schemas/images/image.ts';
 import { blob, digestOf, factsOf, reachable, recordOf } from '../../../unit/images/registry/fixtures.ts';
 

@@ -10,8 +10,8 @@ import {
   revert,
   startRollout,
 } from '../../../../agent/workloads/apps/core/rollout/rollout.ts';
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
 
 const HOSTS = ['h1', 'h2', 'h3', 'h4'];
 /** An arbitrary container: any version, host, readiness and replica number. */

@@ -11,7 +11,7 @@ import {
   victimsOf,
 } from '../../../../agent/workloads/placement/core/ledger.ts';
 import type { Displaceable } from '../../../../agent/workloads/placement/core/victims.ts';
-import { outranks, type Priority, priorities } from '../../../../protocol/priority.ts';
+import { outranks, type Priority, priorities } from '../../../../protocol/workloads/priority.ts';
 import { awardOf, container, facts, offer, requirement } from '../../../unit/workloads/placement/fixtures.ts';
 
 const context = { nowMs: 0, rng: Math.random };

@@ -15,7 +15,7 @@ import type { Actor } from '../../../../agent/foundation/catalog/core/permission
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { hiddenBlobRecords } from '../../../../agent/images/blobs/records.ts';
 import { manifestRecords, tagRecords } from '../../../../agent/images/registry/records.ts';
-import { ByteReader } from '../../../../protocol/byte-reader.ts';
+import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { descriptionOf, downloadOf } from '../../../framework/bombs/corpus.ts';
 import { databaseImages } from '../../../framework/linked-containers.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';

@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
+import { importChoicesOf } from '../../../../protocol/data/import-choices.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
-import { importChoicesOf } from '../../../../protocol/import-choices.ts';
 import { begin, deployed } from '../../framework/agent-scenario.ts';
 import type { EveryStepScenario, Trial } from '../../framework/every-step.ts';
 import { atEveryStep } from '../../framework/every-step.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { importChoicesOf } from '../../../../protocol/data/import-choices.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
-import { importChoicesOf } from '../../../../protocol/import-choices.ts';
 import { begin, deployed, deployOf } from '../../framework/agent-scenario.ts';
 import { restoresOf } from '../backups/restore/scenario.ts';
 import { context, type Databases, gzipped, onDb, withDatabase } from './scenario.ts';

@@ -7,9 +7,9 @@ import { defineCall, defineStream, type Method } from '../../../../agent/foundat
 import { FakeIdentity } from '../../../../agent/foundation/mesh/identity-fake.ts';
 import { signedBytes } from '../../../../agent/foundation/mesh/mesh-service.ts';
 import { secretVersionRecords } from '../../../../agent/workloads/secrets/records.ts';
-import { FEATURES } from '../../../../protocol/features.ts';
+import { FEATURES } from '../../../../protocol/foundation/features.ts';
+import { parseJoinToken } from '../../../../protocol/foundation/token.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { parseJoinToken } from '../../../../protocol/token.ts';
 import { PROTOCOL_VERSION } from '../../../../protocol/version.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, onEngines } from '../../framework/agent-scenario.ts';

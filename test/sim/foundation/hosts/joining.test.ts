@@ -6,9 +6,9 @@ import {
 } from '../../../../agent/foundation/hosts/records.ts';
 import { joinReplyCodec, joinRequestCodec } from '../../../../agent/foundation/mesh/codec/join.ts';
 import { FakeIdentity } from '../../../../agent/foundation/mesh/identity-fake.ts';
+import { parseJoinToken } from '../../../../protocol/foundation/token.ts';
 import type { HostId, MeshId } from '../../../../protocol/ids.ts';
 import type { CreatedToken } from '../../../../protocol/schemas/foundation/join-token.ts';
-import { parseJoinToken } from '../../../../protocol/token.ts';
 import { PROTOCOL_VERSION, protocolString } from '../../../../protocol/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { onMesh } from '../../framework/agent-scenario.ts';

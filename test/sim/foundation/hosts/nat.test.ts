@@ -6,9 +6,9 @@ import { reachabilityRecords } from '../../../../agent/foundation/hosts/records.
 import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
 import type { FakeSite } from '../../../../agent/foundation/mesh/nat-fake.ts';
 import { dnsHosts } from '../../../../agent/traffic/dns/dns-hosts.ts';
+import { parseJoinToken } from '../../../../protocol/foundation/token.ts';
 import type { CreatedToken } from '../../../../protocol/schemas/foundation/join-token.ts';
 import { shortIdOf } from '../../../../protocol/schemas/traffic/nat-paths.ts';
-import { parseJoinToken } from '../../../../protocol/token.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, onMesh, seeds } from '../../framework/agent-scenario.ts';
 import { onHost } from '../../inspection/jobs/job-scenario.ts';

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { expect, it } from 'vitest';
-import { FEATURES } from '../../../../protocol/features.ts';
+import { FEATURES } from '../../../../protocol/foundation/features.ts';
 import { calls } from '../../../../protocol/messages/calls.ts';
 import { bodyFingerprint, changedFormats } from '../../../framework/formats.ts';
 import { releasedFormats } from '../../../framework/release-records.ts';

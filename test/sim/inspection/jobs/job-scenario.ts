@@ -1,7 +1,7 @@
-import { isActive } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { isActive } from '../../../../protocol/workloads/run-state.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployOf } from '../../framework/agent-scenario.ts';
 

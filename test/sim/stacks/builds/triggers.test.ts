@@ -1,12 +1,12 @@
 import { assert, describe, expect, it } from 'vitest';
 import { definitionRecords } from '../../../../agent/stacks/builds/records.ts';
 import { triggerRecords, webhookRecords } from '../../../../agent/stacks/deploys/trigger-records.ts';
-import { deploysOf } from '../../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { BuildDefinitionSpec, GitSource } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { deploysOf } from '../../../../protocol/stacks/build-summary.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { asAdmin, push, putUpstream, testImage } from '../../images/registry/image-scenario.ts';

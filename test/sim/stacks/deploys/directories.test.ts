@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { seedRecords } from '../../../../agent/storage/archives/records.ts';
 import { hashedName } from '../../../../protocol/compose/mapping/names.ts';
-import { itemsOfTexts, packSeed } from '../../../../protocol/seed-archive.ts';
+import { itemsOfTexts, packSeed } from '../../../../protocol/storage/seed-archive.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, onMesh } from '../../framework/agent-scenario.ts';
 // The agent loads these on demand, which would take real time while the virtual clock runs.

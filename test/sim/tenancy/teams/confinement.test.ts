@@ -5,7 +5,7 @@ import { approvalRecords, grantRecords } from '../../../../agent/tenancy/teams/r
 import { appRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import type { Privilege } from '../../../../protocol/team-values.ts';
+import type { Privilege } from '../../../../protocol/tenancy/team-values.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { restoresOf } from '../../data/backups/restore/scenario.ts';
 import { context, withDatabase } from '../../data/databases/scenario.ts';

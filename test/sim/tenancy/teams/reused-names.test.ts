@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
-import { cachedName } from '../../../../protocol/upstream-cache.ts';
+import { cachedName } from '../../../../protocol/images/upstream-cache.ts';
 import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
 import { download } from '../../data/backups/transfer-scenario.ts';
 import { putUpstream, testImage } from '../../images/registry/image-scenario.ts';

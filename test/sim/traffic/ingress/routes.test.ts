@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { routeRequest } from '../../../../agent/cli/parse/route.ts';
-import { writeConstraint } from '../../../../protocol/constraints.ts';
+import { writeConstraint } from '../../../../protocol/foundation/constraints.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';

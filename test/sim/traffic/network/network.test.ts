@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { contains } from '../../../../protocol/ipv4.ts';
+import { contains } from '../../../../protocol/foundation/ipv4.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import {

@@ -4,7 +4,7 @@ import { NameResolver } from '../../../../agent/traffic/network/core/name-resolv
 import { namedEndpoints } from '../../../../agent/traffic/network/core/ruleset.ts';
 import { staleFlows } from '../../../../agent/traffic/network/core/stale-flows.ts';
 import { appAddressRecords } from '../../../../agent/traffic/network/records.ts';
-import { gatewayOf } from '../../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
 import { msg, verbatim } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';

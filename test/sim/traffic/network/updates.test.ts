@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { routeRequest } from '../../../../agent/cli/parse/route.ts';
-import { writeConstraint } from '../../../../protocol/constraints.ts';
+import { writeConstraint } from '../../../../protocol/foundation/constraints.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, drain, onEngines, onMesh, scaleOf } from '../../framework/agent-scenario.ts';

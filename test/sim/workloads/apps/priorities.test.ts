@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { appRecords, stackRecords } from '../../../../agent/workloads/apps/records.ts';
-import type { Priority } from '../../../../protocol/priority.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { Priority } from '../../../../protocol/workloads/priority.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { lossOf, on } from '../../fleet/whatif/scenario.ts';
 import {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { ContainerLink } from '../../../../agent/traffic/network/core/port-rules.ts';
-import { addressToNumber } from '../../../../protocol/ipv4.ts';
+import { addressToNumber } from '../../../../protocol/foundation/ipv4.ts';
 import type { Namespace } from './namespaces.ts';
 import { type Container, type Host, networkAppOf, OUTSIDE, PATIENTLY, signal, Testbed } from './testbed.ts';
 

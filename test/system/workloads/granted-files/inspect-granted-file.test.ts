@@ -4,7 +4,7 @@ import { chownSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync }
 import { createServer } from 'node:net';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { inspectGrantedFile } from '../../../../agent/workloads/runtime/inspect-granted-file.ts';
-import type { NamedPrivilege } from '../../../../protocol/team-values.ts';
+import type { NamedPrivilege } from '../../../../protocol/tenancy/team-values.ts';
 
 const folder = mkdtempSync('/tmp/shoal-granted-');
 const server = createServer();

@@ -16,7 +16,7 @@ import { draft } from '../../../../agent/foundation/mesh/core/records/draft.ts';
 import { FakeIdentity } from '../../../../agent/foundation/mesh/identity-fake.ts';
 import { LevelStore } from '../../../../agent/foundation/mesh/level/level-store.ts';
 import { storedRecords } from '../../../../agent/foundation/mesh/mesh-disk.ts';
-import { encryptBackup } from '../../../../protocol/backup-file.ts';
+import { encryptBackup } from '../../../../protocol/data/backup-file.ts';
 import { DATA_FORMAT } from '../../../../protocol/version.ts';
 import { FakeApi } from '../../cli/api-fake.ts';
 import { shoal } from '../../cli/io-fake.ts';

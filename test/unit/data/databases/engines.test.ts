@@ -5,7 +5,7 @@ import {
   engineOfImage,
   findEngine,
   majorVersionOf,
-} from '../../../../protocol/database-engines.ts';
+} from '../../../../protocol/data/database-engines.ts';
 import { checkTemplate } from '../../../../protocol/templates/check-template.ts';
 import { fakeTemplates } from '../../../framework/templates-fake.ts';
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { credentialsOf } from '../../../../agent/data/forks/core/database-credentials.ts';
 import { SecretFilter } from '../../../../agent/data/forks/core/secret-filter.ts';
-import { looksSecret, type NamedValue } from '../../../../protocol/looks-secret.ts';
+import { looksSecret, type NamedValue } from '../../../../protocol/stacks/looks-secret.ts';
 
 function filtered(values: Record<string, string>, { listed = [] as string[], credentials = [] as string[] } = {}) {
   const all: NamedValue[] = Object.entries(values).map(([name, value]) => ({ name, value }));

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { previewNameOf, previewNetworkOf } from '../../../../agent/stacks/deploys/core/preview-names.ts';
 import { previewRoutes } from '../../../../agent/stacks/deploys/core/preview-routes.ts';
 import { inheritedPolicies, withInherited } from '../../../../agent/traffic/ingress/core/inherited-policies.ts';
-import { isName } from '../../../../protocol/names.ts';
+import { isName } from '../../../../protocol/foundation/names.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { defaultRouteOptions, type RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';

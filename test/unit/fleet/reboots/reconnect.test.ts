@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { ApiError } from '../../../../agent/cli/cli-error.ts';
 import { reconnecting } from '../../../../agent/cli/client/reconnect.ts';
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
 
 it('keeps following through a member that is not ready, if it is expected to restart', async () => {
   const first = (extraWaitMs: number) => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { stepNamer } from '../../../../agent/fleet/releases/core/step-names.ts';
+import { isBehind } from '../../../../protocol/fleet/is-behind.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { isBehind } from '../../../../protocol/is-behind.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 
 it('names steps after their host, unless that name is ambiguous, or too long for so many hosts', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { actionsOf, may } from '../../../../agent/foundation/access/core/access.ts';
-import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { AccessAction } from '../../../../protocol/foundation/actions.ts';
 import { commandKinds } from '../../../../protocol/schemas/commands.ts';
 
 const records = { get: () => undefined };

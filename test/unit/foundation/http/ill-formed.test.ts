@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { loadProject } from '../../../../protocol/compose/load-project.ts';
 import { memoryFiles } from '../../../../protocol/compose/memory-files.ts';
-import { findIllFormed } from '../../../../protocol/find-ill-formed.ts';
+import { findIllFormed } from '../../../../protocol/foundation/find-ill-formed.ts';
 
 it('finds a lone surrogate at any depth, and accepts a whole pair', () => {
   const nested = (text: string) => JSON.parse(`${'['.repeat(50_000)}"${text}"${']'.repeat(50_000)}`);

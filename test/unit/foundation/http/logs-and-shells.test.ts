@@ -7,9 +7,9 @@ import { describe, expect, it, vi } from 'vitest';
 import { framed } from '../../../../agent/foundation/mesh/frame-stream.ts';
 import type { ShellPlatform } from '../../../../agent/inspection/terminal/api.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { encodeShellFrame } from '../../../../protocol/inspection/shell-frames.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { LogLine } from '../../../../protocol/schemas/inspection/logs.ts';
-import { encodeShellFrame } from '../../../../protocol/shell-frames.ts';
 import { deploy, openApi } from '../../../framework/api-fixture.ts';
 import { waitFor } from '../../../framework/wait.ts';
 

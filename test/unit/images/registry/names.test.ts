@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fullName, nameInPath, parseResolvedImage, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { fullName, nameInPath, parseResolvedImage, upstreamOf } from '../../../../protocol/images/image-reference.ts';
 
 describe('the upstream registry of a repository name', () => {
   it.each([

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type SweptObject, sweepStepOf } from '../../../../agent/images/registry/core/buckets.ts';
-import { parseReplicationTarget, replicationTargetText } from '../../../../protocol/replication-target.ts';
+import { parseReplicationTarget, replicationTargetText } from '../../../../protocol/images/replication-target.ts';
 
 const HOUR = 3_600_000;
 

@@ -6,10 +6,10 @@ import { FrameSplitter, framed } from '../../../../agent/foundation/mesh/frame-s
 import { ReplayBuffer } from '../../../../agent/inspection/terminal/core/replay-buffer.ts';
 import { ShellSession, type ShellSessionDeps } from '../../../../agent/inspection/terminal/shell-session.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { PendingInput } from '../../../../protocol/inspection/pending-input.ts';
+import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../../protocol/inspection/shell-frames.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg, verbatim } from '../../../../protocol/messages/message.ts';
-import { PendingInput } from '../../../../protocol/pending-input.ts';
-import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../../protocol/shell-frames.ts';
 import { waitFor } from '../../../framework/wait.ts';
 
 const request = { tty: true, cols: 80, rows: 24 };

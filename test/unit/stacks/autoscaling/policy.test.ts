@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { parseSpecFile } from '../../../../agent/cli/parse/spec-file.ts';
 import { activeSchedule } from '../../../../agent/workloads/apps/core/autoscale-policy.ts';
-import { readAutoscale, writeAutoscale } from '../../../../protocol/autoscale-settings.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { AutoscalePolicy } from '../../../../protocol/schemas/stacks/autoscale.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { readAutoscale, writeAutoscale } from '../../../../protocol/stacks/autoscale-settings.ts';
 import { newWorld, type World } from '../../../framework/model-world.ts';
 
 const shop = { stack: 'web', app: 'shop', cluster: 'default' };

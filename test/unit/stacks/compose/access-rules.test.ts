@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { previewRoutes } from '../../../../agent/stacks/deploys/core/preview-routes.ts';
 import { suggestRoute } from '../../../../agent/stacks/deploys/core/suggest-route.ts';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { mapCompose } from './map-compose.ts';
 
 const mounted = 'volumes: ["./conf:/etc/conf:ro"]';

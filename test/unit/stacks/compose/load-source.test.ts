@@ -7,7 +7,7 @@ import { mapProject } from '../../../../protocol/compose/map-project.ts';
 import { memoryFiles } from '../../../../protocol/compose/memory-files.ts';
 import { loadSource } from '../../../../protocol/compose/source/load-source.ts';
 import { EMPTY_SOURCE } from '../../../../protocol/compose/source/stack-source.ts';
-import { exportedFiles } from '../../../../protocol/exported-files.ts';
+import { exportedFiles } from '../../../../protocol/stacks/exported-files.ts';
 
 const target = { stack: 'shop', hasSecret: () => false };
 

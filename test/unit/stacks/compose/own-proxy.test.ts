@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { formatRoute } from '../../../../protocol/route-syntax.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { mapCompose } from './map-compose.ts';
 
 const ports = 'ports: ["80:8080", "443:8443"]';

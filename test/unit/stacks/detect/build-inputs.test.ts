@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: package managers replace these
 import { expect, it } from 'vitest';
-import { declaredArguments, installVariables, mountedSecrets } from '../../../../protocol/build-inputs.ts';
-import { mayBeSecret } from '../../../../protocol/looks-secret.ts';
+import { declaredArguments, installVariables, mountedSecrets } from '../../../../protocol/stacks/build-inputs.ts';
+import { mayBeSecret } from '../../../../protocol/stacks/looks-secret.ts';
 
 it.each([
   ['ARG A\r\nFROM a\r\narg B=1 C="x"', ['A', 'B', 'C']],

@@ -2,7 +2,7 @@ import { Check } from 'typebox/value';
 import { expect, it } from 'vitest';
 import { mergeSeed } from '../../../../agent/storage/archives/core/merge-seed.ts';
 import { type SeedEntry, Subpath } from '../../../../protocol/schemas/storage/seed.ts';
-import { hashSeed, packSeed, unpackSeed } from '../../../../protocol/seed-archive.ts';
+import { hashSeed, packSeed, unpackSeed } from '../../../../protocol/storage/seed-archive.ts';
 
 /** Parses `FOLDER`, `FILE=CONTENT` and `LINK>TARGET`. */
 const entries = (text: string, more: Partial<SeedEntry> = {}): SeedEntry[] =>

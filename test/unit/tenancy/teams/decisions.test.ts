@@ -13,7 +13,7 @@ import type { OwnedKind } from '../../../../protocol/schemas/tenancy/team.ts';
 import { teamLimits } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import type { RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import type { AcquirableKind, Privilege } from '../../../../protocol/team-values.ts';
+import type { AcquirableKind, Privilege } from '../../../../protocol/tenancy/team-values.ts';
 import {
   approving,
   finishOperations,

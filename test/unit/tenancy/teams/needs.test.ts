@@ -13,7 +13,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { OwnedKind } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import type { Privilege } from '../../../../protocol/team-values.ts';
+import type { Privilege } from '../../../../protocol/tenancy/team-values.ts';
 import { approving, finishOperations, newWorld, publicImagesOf, type World } from '../../../framework/model-world.ts';
 
 const web = { stack: 'red', app: 'web' };

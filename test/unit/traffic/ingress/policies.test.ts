@@ -4,11 +4,11 @@ import { findBypasses } from '../../../../agent/traffic/ingress/core/bypasses.ts
 import { mergeOptions } from '../../../../agent/traffic/ingress/core/merge-options.ts';
 import { readRouteTable } from '../../../../agent/traffic/ingress/core/route-table.ts';
 import { createPasswordHasher } from '../../../../agent/traffic/ingress/password-hasher.ts';
-import { isAddressRange } from '../../../../protocol/address-range.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
-import { OWN_RULES_LABEL } from '../../../../protocol/route-policies.ts';
 import { defaultRouteOptions, type RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { isAddressRange } from '../../../../protocol/traffic/address-range.ts';
+import { OWN_RULES_LABEL } from '../../../../protocol/traffic/route-policies.ts';
 import { add, put, worldWithApps } from './fixtures.ts';
 
 const HASH = `$2y$05$${'a'.repeat(53)}`;

@@ -7,7 +7,7 @@ import {
   subnetPrefixLengthOf,
   winningAllocations,
 } from '../../../../agent/traffic/network/core/address-plan.ts';
-import { contains, gatewayOf, overlaps } from '../../../../protocol/ipv4.ts';
+import { contains, gatewayOf, overlaps } from '../../../../protocol/foundation/ipv4.ts';
 
 /** Takes values until none is left. */
 function exhaust(choose: (id: string, taken: ReadonlySet<string>) => string | undefined): string[] {

@@ -6,9 +6,9 @@ import type { DraftSpec } from '../../../../agent/cli/parse/spec.ts';
 import { parseSpecFile } from '../../../../agent/cli/parse/spec-file.ts';
 import { sumOf } from '../../../../agent/inspection/metrics/core/rates.ts';
 import { validateSpec } from '../../../../agent/workloads/apps/core/validate-spec.ts';
-import { imagesOf } from '../../../../protocol/extra-containers.ts';
-import { replicaLimitOf, replicaReservationOf } from '../../../../protocol/replica-resources.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { imagesOf } from '../../../../protocol/workloads/extra-containers.ts';
+import { replicaLimitOf, replicaReservationOf } from '../../../../protocol/workloads/replica-resources.ts';
 
 const MiB = 1024 ** 2;
 const a = { name: 'a', image: 'busybox' };

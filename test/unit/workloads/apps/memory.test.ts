@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { resolveMemory, validateMemory } from '../../../../agent/workloads/apps/core/memory.ts';
 import { resolvedSpec } from '../../../../agent/workloads/placement/core/resolved-spec.ts';
-import { reservationOf } from '../../../../protocol/memory.ts';
+import { reservationOf } from '../../../../protocol/workloads/memory.ts';
 
 const mesh = { memoryReservationBytes: 64 };
 const limited = { defaultMemoryBytes: 512 };

@@ -6,10 +6,10 @@ import type { NewEvent } from '../../../../agent/foundation/events/event-recorde
 import type { PlacedContainer } from '../../../../agent/foundation/hosts/core/placed-container.ts';
 import { OperationWriter } from '../../../../agent/workloads/apps/controller/operation-writer.ts';
 import { appRecords, fileRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import type { ContainerId, OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
 import type { AppOperationRecord, Decision } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';

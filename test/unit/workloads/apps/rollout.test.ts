@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { advance, type ObservedRollout, startRollout } from '../../../../agent/workloads/apps/core/rollout/rollout.ts';
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../protocol/problem.ts';
 import type { Rollout } from '../../../../protocol/schemas/workloads/rollout.ts';
 
 const TOO_LONG_MS = 3_600_000;

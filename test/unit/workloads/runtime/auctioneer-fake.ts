@@ -2,9 +2,9 @@ import type { Clock } from '../../../../agent/foundation/lib/clock.ts';
 import type { Award, Bid } from '../../../../agent/workloads/placement/core/types.ts';
 import type { HostAgent } from '../../../../agent/workloads/runtime/host-agent.ts';
 import { type ContainerId, newId, type OperationId } from '../../../../protocol/ids.ts';
-import { replicaReservationOf } from '../../../../protocol/replica-resources.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { ResolvedSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { replicaReservationOf } from '../../../../protocol/workloads/replica-resources.ts';
 
 export const MiB = 1024 ** 2;
 

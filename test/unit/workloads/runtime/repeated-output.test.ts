@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutRepeats } from '../../../../protocol/crash-loop.ts';
+import { withoutRepeats } from '../../../../protocol/workloads/crash-loop.ts';
 
 it.each([
   ['three runs', 'start\nerror\nstart\nerror\nstart\nerror\n', 'start\nerror'],

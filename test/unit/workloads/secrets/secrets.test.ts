@@ -4,7 +4,7 @@ import { settleDeleted } from '../../../../agent/workloads/secrets/core/deleted-
 import { listSecrets, versionsOf } from '../../../../agent/workloads/secrets/core/secrets.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { parseSecretRef, writeSecretRef } from '../../../../protocol/secret-refs.ts';
+import { parseSecretRef, writeSecretRef } from '../../../../protocol/workloads/secret-refs.ts';
 import { newWorld } from '../../../framework/model-world.ts';
 
 const db = { stack: 'web', secret: 'db' } as const;

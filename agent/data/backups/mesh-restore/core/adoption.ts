@@ -1,11 +1,11 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
-import { isJob } from '../../../../../protocol/run-state.ts';
 import type {
   AdoptionRecord,
   Mismatch,
   RestoreStatus,
 } from '../../../../../protocol/schemas/data/backups/mesh-restore.ts';
 import type { Container } from '../../../../../protocol/schemas/foundation/host.ts';
+import { isJob } from '../../../../../protocol/workloads/run-state.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { evictionRecords } from '../../../../foundation/hosts/records.ts';
 import { versionVolumes } from '../../../../storage/volumes/core/locations.ts';

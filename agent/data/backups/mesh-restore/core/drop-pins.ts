@@ -1,7 +1,7 @@
-import { fromAllContainers } from '../../../../../protocol/extra-containers.ts';
 import type { Constraint } from '../../../../../protocol/schemas/foundation/common.ts';
 import type { VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
-import { isSystemPath } from '../../../../../protocol/system-paths.ts';
+import { fromAllContainers } from '../../../../../protocol/workloads/extra-containers.ts';
+import { isSystemPath } from '../../../../../protocol/workloads/system-paths.ts';
 
 const LABEL_LENGTH_MAX = 128;
 

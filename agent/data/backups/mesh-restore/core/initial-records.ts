@@ -1,4 +1,4 @@
-import { parseRules, writeConstraint } from '../../../../../protocol/constraints.ts';
+import { parseRules, writeConstraint } from '../../../../../protocol/foundation/constraints.ts';
 import { type HostId, ulid } from '../../../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import { offsiteRestoreLimits } from '../../../../../protocol/schemas/data/backups/mesh-restore.ts';
@@ -7,7 +7,7 @@ import type { DnsZoneRecord } from '../../../../../protocol/schemas/traffic/dns-
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { StackRecord } from '../../../../../protocol/schemas/workloads/stack.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
-import { isRemote } from '../../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../../protocol/storage/volume-mounts.ts';
 import { memberRecords } from '../../../../foundation/access/records.ts';
 import { EMPTY_VIEW } from '../../../../foundation/catalog/core/overlay.ts';
 import type { AnyRecordKind } from '../../../../foundation/catalog/core/record-kind.ts';
@@ -71,7 +71,8 @@ export function initialRecords(saved: RestoreInput, kinds: readonly AnyRecordKin
   const input = withoutReplicas(saved);
   const { records, meshes, member, target } = input;
   const [{ id: backupId, takenAt: backedUpAt }] = meshes;
-  const [hostId, restoredAt] = [member.hostId as HostId, member.joinedAt];
+  const hostId = member.hostId as HostId;
+  const restoredAt = member.joinedAt;
   const unpinned = new Set<string>();
   const globals = new Set(valuesOf(records, appRecords).flatMap(({ mode, uid }) => (mode === 'global' ? uid : [])));
   const kept = restoredRecords({ records, backedUpAt }, member, kinds).flatMap((record) => {
@@ -185,7 +186,8 @@ function placeholdersOf({ records, meshes, stacks, member }: RestoreInput): Acti
   );
   const [oldHost] = valuesOf(records, memberRecords);
   return valuesOf(records, volumeRecords).flatMap((volume, index): ActiveCopy | [] => {
-    const [name, copy] = [nameOf(volume), copies.get(nameOf(volume))];
+    const name = nameOf(volume);
+    const copy = copies.get(nameOf(volume));
     // An earlier backup may have a deleted volume of the same name.
     const newest = stored.get(name)?.find(({ settings }) => settings.createdAt === volume.createdAt);
     const isLacking = failed.has(name) || (copy !== undefined && !leftOut.has(name));

@@ -1,4 +1,4 @@
-import { upstreamOf } from '../../../../../protocol/image-reference.ts';
+import { upstreamOf } from '../../../../../protocol/images/image-reference.ts';
 import { type Message, msg } from '../../../../../protocol/messages/message.ts';
 import { IN_MESH } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { ActiveCopy } from '../../../../../protocol/schemas/storage/volume.ts';

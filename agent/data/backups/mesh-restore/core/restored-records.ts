@@ -1,7 +1,7 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
-import { isActive } from '../../../../../protocol/run-state.ts';
 import type { RestoreRecord } from '../../../../../protocol/schemas/data/backups/mesh-restore.ts';
 import type { MemberRecord } from '../../../../../protocol/schemas/foundation/member.ts';
+import { isActive } from '../../../../../protocol/workloads/run-state.ts';
 import { accessTokenRecords, memberRecords } from '../../../../foundation/access/records.ts';
 import type { AnyRecordKind, RecordKey } from '../../../../foundation/catalog/core/record-kind.ts';
 import type { Write } from '../../../../foundation/catalog/core/verdict.ts';
@@ -23,7 +23,8 @@ export function restoredRecords(
   member: MemberRecord,
   kinds: readonly AnyRecordKind[],
 ): CatalogRecord[] {
-  const [self, restoredAt] = [member.hostId as HostId, member.joinedAt];
+  const self = member.hostId as HostId;
+  const restoredAt = member.joinedAt;
   const keys = new Set(records.map(({ key }) => key));
   const stillAwaited = valuesOf(records, restoreRecord)
     .flatMap(({ isWaiting, hosts }) => (isWaiting ? hosts : []))

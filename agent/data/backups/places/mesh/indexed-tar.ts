@@ -33,7 +33,8 @@ export class IndexedTar {
   }
 
   async *list(path: string): AsyncGenerator<BackupFile> {
-    let [isFound, previous] = [path === '', ''];
+    let isFound = path === '';
+    let previous = '';
     for await (const entry of this.#entriesIn(path, (link) => !pathWithin(path, link.path)?.includes('/'))) {
       isFound = true;
       const [name = '', deeper] = pathWithin(path, entry.path)?.split('/', 2) ?? [];

@@ -1,5 +1,5 @@
 import { expandSparse } from '../../../../../protocol/archives/expand-sparse.ts';
-import { ByteReader } from '../../../../../protocol/byte-reader.ts';
+import { ByteReader } from '../../../../../protocol/foundation/byte-reader.ts';
 import type { Archive } from '../../../../foundation/lib/archive-file.ts';
 import { CHUNK_BYTES, corrupt } from '../../../../storage/archives/encryption.ts';
 import type { IndexEntry } from './tar-index.ts';

@@ -88,7 +88,9 @@ export class ResticContainers {
     const stop = AbortSignal.any([signal, ended.signal]);
     const timedOut = () =>
       new ShoalError('timeout', msg('restic.timeout', { address, minutes: run.timeoutMs / 60_000 }));
-    let [errors, retries, unread] = ['', 0, ''];
+    let errors = '';
+    let retries = 0;
+    let unread = '';
     const timer = setTimeout(() => ended.abort(retries > 0 ? resticError(address, errors) : timedOut()), run.timeoutMs);
     await using stack = new AsyncDisposableStack();
     stack.defer(() => clearTimeout(timer));

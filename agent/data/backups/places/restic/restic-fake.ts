@@ -4,7 +4,7 @@ import { ShoalError } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { Repository } from '../../../../../protocol/schemas/data/backup-target.ts';
 import type { BackupFile } from '../../../../../protocol/schemas/data/backups/backup.ts';
-import { itemsOfTexts } from '../../../../../protocol/seed-archive.ts';
+import { itemsOfTexts } from '../../../../../protocol/storage/seed-archive.ts';
 import type { FakeEngine } from '../../../../foundation/docker/engine-fake.ts';
 import type { Clock } from '../../../../foundation/lib/clock.ts';
 import { pause } from '../../../../foundation/lib/pause.ts';
@@ -132,7 +132,8 @@ export class FakeRestic implements Restic {
   async *list(repository: Repository, snapshotId: string, path: string): AsyncIterable<BackupFile> {
     const { content, path: root, time: modifiedAt } = this.#snapshot(repository, snapshotId);
     for (const { entry } of content instanceof Uint8Array ? [] : itemsOfTexts(Object.fromEntries(content))) {
-      const [full, type] = [posix.join(root, entry.path), entry.kind === 'file' ? 'file' : 'directory'] as const;
+      const full = posix.join(root, entry.path);
+      const type = entry.kind === 'file' ? 'file' : 'directory';
       if (full === path || posix.dirname(full) === path)
         yield { name: posix.basename(full), type, sizeBytes: entry.sizeBytes, modifiedAt };
     }

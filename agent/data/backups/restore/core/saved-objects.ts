@@ -1,11 +1,11 @@
+import { withoutUndefined } from '../../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../../protocol/schemas/commands.ts';
 import type { RestoreTarget } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
 import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../../../protocol/setting-reader.ts';
-import { isRemote } from '../../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../../protocol/storage/volume-mounts.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { compareText } from '../../../../foundation/lib/core/order.ts';
 import type { Draft } from '../../../../stacks/deploys/core/draft.ts';

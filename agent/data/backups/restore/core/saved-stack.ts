@@ -87,7 +87,8 @@ export function selectSaved(
   records: SavedStack['records'],
   { only = [], skip = [] }: RestoreRequest,
 ): SavedStack {
-  const [{ stack }, old] = [backup, records ?? view];
+  const { stack } = backup;
+  const old = records ?? view;
   const { volumes: expected = [] } = records ? stackDataOf(records, stack) : {};
   const all: Named[] = [
     ...backup.volumes,
@@ -96,7 +97,8 @@ export function selectSaved(
   const select = (parts: readonly string[]) => selectParts(old, stack, [...all, ...backup.leftOut], parts);
   const namesOf = (parts: readonly string[]) => select(parts).selected.map(nameOf);
   const unwanted = namesOf(skip);
-  const [wanted, taken] = [namesOf(only), backup.only && namesOf(backup.only)];
+  const wanted = namesOf(only);
+  const taken = backup.only && namesOf(backup.only);
   const isSelected = (each: Named) =>
     (only.length === 0 || wanted.includes(nameOf(each))) && !unwanted.includes(nameOf(each));
   // A database that another team owns now is no longer the stack's.

@@ -45,7 +45,8 @@ export const volumeOfTarget = (
 /** Refuses a target outside the team of the restored stack, or on a host that must not get it. */
 export function refuseTarget(view: CatalogView, restored: string, target: RestoreTarget): Refused | undefined {
   const { stack, volume: name, hostId, replaces } = target;
-  const [volume, current] = [fullNameOf(target), currentCopy(view, stack, name)];
+  const volume = fullNameOf(target);
+  const current = currentCopy(view, stack, name);
   if (!isSameTeam(view, restored, stack)) return refuse('conflict', msg('restores.transferred', { stack }));
   const { volume: own = name } = haDatabaseOn(view, stack, name) ?? {};
   if (own !== name) return refuse('conflict', msg('ha.replica-volume', { volume: `${stack}/${own}` }));

@@ -23,7 +23,8 @@ export async function planTable(
   const record = chooseDatabase(deps.records, stack, request.only);
   const busy = refuseLocked(deps.records, { stack, name: tableOperation.kind });
   if (busy) throw new ShoalError(busy.code, busy.codedDetail);
-  const [database, copy] = [fullNameOf(record), copyNameOf(deps.records, stack, 'table')];
+  const database = fullNameOf(record);
+  const copy = copyNameOf(deps.records, stack, 'table');
   const { fork: _, backup, ...plan } = await planFork({ ...request, only: [database], as: copy });
   // The name may have been that of an ordinary app, whose fork would start the whole stack.
   if (!plan.notices.some(isError) && (plan.apps.length !== 1 || !plan.volumes[0]?.database))

@@ -31,7 +31,8 @@ async function answerOf<Schema extends Type.TSchema>(schema: Schema, output: Byt
 
 /** Runs the scripts for one table on a database's primary, until the result is disposed of. @throws ShoalError conflict */
 export function openTable(deps: RestoreDeps, record: DatabaseRecord, table: string, { actor, signal }: PlanContext) {
-  const [server, database] = [serverOf(deps, record, actor), fullNameOf(record)];
+  const server = serverOf(deps, record, actor);
+  const database = fullNameOf(record);
   if (server === undefined) throw new ShoalError('conflict', msg('databases.not-running', { database }));
   const stop = new AbortController();
   const run = (command: string[], input?: Bytes) =>

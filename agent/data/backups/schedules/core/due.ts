@@ -1,6 +1,6 @@
 import { type Message, toDetail } from '../../../../../protocol/messages/message.ts';
 import type { ScheduleState } from '../../../../../protocol/schemas/data/backups/schedule.ts';
-import { isRemote } from '../../../../../protocol/volume-mounts.ts';
+import { isRemote } from '../../../../../protocol/storage/volume-mounts.ts';
 import { type CatalogView, timestamp, type Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { stackDataOf } from '../../../../stacks/deploys/core/stack-data.ts';
 import { readVolume } from '../../../../storage/volumes/core/copies.ts';
@@ -47,7 +47,8 @@ export function nextBackupMs(view: CatalogView, stack: string | undefined): numb
 
 /** Records why a due backup is missing. After a few retries, only the schedule's ticks try again. */
 export function withFailure({ retryAt: _, ...state }: ScheduleState, reason: Message, nowMs: number): ScheduleState {
-  const [at, count] = [timestamp({ nowMs }), (state.failure?.count ?? 0) + 1];
+  const at = timestamp({ nowMs });
+  const count = (state.failure?.count ?? 0) + 1;
   return {
     startedAt: at,
     ...state,
@@ -71,7 +72,8 @@ export function followFailure(
   checkHostDown: () => boolean,
   nowMs: number,
 ): Write[] {
-  const [key, state] = [stateKeyOf(stack), stateOf(view, stack)];
+  const key = stateKeyOf(stack);
+  const state = stateOf(view, stack);
   const { failure, retryAt: _, ...recovered } = state;
   if (failure === undefined) return [];
   if (isFailureOver(view, stack, failure.at)) return [{ key, value: recovered }];

@@ -1,7 +1,7 @@
+import { withoutUndefined } from '../../../../../protocol/foundation/setting-reader.ts';
 import type { Message } from '../../../../../protocol/messages/message.ts';
 import type { BackupRecord } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import type { Retention } from '../../../../../protocol/schemas/data/backups/schedule.ts';
-import { withoutUndefined } from '../../../../../protocol/setting-reader.ts';
 import { type CatalogView, timestamp, type Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../../foundation/lib/core/canonical-json.ts';
 import { backupRecords, meshBackupRecords } from '../../../../storage/archives/records.ts';
@@ -150,7 +150,8 @@ export const temporarySinceOf = (view: CatalogView, stack: string): string | und
 
 /** Returns the writes that delete the schedule of a removed stack, and that record what `deletionTimesOf` needs to know of it. */
 export function lifetimeWrites(view: CatalogView, stack: string, nowMs: number): Write[] {
-  const [key, scheduleKey] = [stateKeyOf(stack), scheduleKeyOf(stack)];
+  const key = stateKeyOf(stack);
+  const scheduleKey = scheduleKeyOf(stack);
   const before = view.get(key) ?? {};
   const { removedAt = timestamp({ nowMs }), temporarySince, ...progress } = before;
   const isRemoved = readStack(view, stack) === undefined;

@@ -1,6 +1,5 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { checkSchedule, nextTick } from '../../../../../protocol/schedule.ts';
 import type { Command, CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import { defaultBackups } from '../../../../../protocol/schemas/data/backups/default-backups.ts';
 import type {
@@ -10,6 +9,7 @@ import type {
 } from '../../../../../protocol/schemas/data/backups/schedule.ts';
 import { IN_MESH } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { Schedule } from '../../../../../protocol/schemas/workloads/schedule.ts';
+import { checkSchedule, nextTick } from '../../../../../protocol/workloads/schedule.ts';
 import { memberRecords } from '../../../../foundation/access/records.ts';
 import type { Actor } from '../../../../foundation/catalog/core/permission.ts';
 import { readSetting } from '../../../../foundation/catalog/core/resource-records.ts';

@@ -51,7 +51,8 @@ export const operationOnTarget = (view: CatalogView, name: string): OperationRec
 
 function deleteTarget(name: string, view: CatalogView): Refused | Write[] {
   if (schedulesUsing(view, name)) return refuse('conflict', msg('offsite.target-in-use', { name }));
-  const [backup, maintenance] = [runningBackupTo(view, name), runningMaintenanceOf(view, name)];
+  const backup = runningBackupTo(view, name);
+  const maintenance = runningMaintenanceOf(view, name);
   if (backup !== undefined) return refuseBusy(backup);
   // Shoal starts a prune by itself after a failed backup, which must not keep a user from deleting a broken target.
   const cancellation = maintenance ? [operationWrite({ ...maintenance, cancelRequested: true })] : [];

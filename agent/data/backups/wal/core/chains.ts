@@ -1,11 +1,11 @@
-import { dataPathOf } from '../../../../../protocol/database-engines.ts';
+import { dataPathOf } from '../../../../../protocol/data/database-engines.ts';
+import { withoutUndefined } from '../../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { Message } from '../../../../../protocol/messages/template.ts';
 import type { BackedUpVolume, BackupRecord } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import type { WalReplay } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { WalArchive, WalChain, WalPiece } from '../../../../../protocol/schemas/data/backups/wal.ts';
 import type { DatabaseRecord, RecoveryRange } from '../../../../../protocol/schemas/data/database.ts';
-import { withoutUndefined } from '../../../../../protocol/setting-reader.ts';
 import { valuesUnder } from '../../../../foundation/catalog/core/values-under.ts';
 import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { timestamp } from '../../../../foundation/catalog/core/verdict.ts';
@@ -157,7 +157,8 @@ export function chooseReplay(archive: WalArchive, backups: readonly BackupRecord
 /** Adds the server that a database has in a saved or the current catalog. */
 export function withReplayServer(view: CatalogView, replay: WalReplay): WalReplay {
   const { stack, database: name } = replay;
-  const [record, deployed] = [readDatabase(view, stack, name), deployedVersionOf(view, { stack, name })?.version];
+  const record = readDatabase(view, stack, name);
+  const deployed = deployedVersionOf(view, { stack, name })?.version;
   if (record === undefined || deployed === undefined) return replay;
   const { image, user, runtime, cpuMilli, pidsLimit } = deployed.spec;
   const options = withoutUndefined({ resolvedImage: deployed.resolvedImage, user, runtime, cpuMilli, pidsLimit });

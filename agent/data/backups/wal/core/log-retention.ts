@@ -52,7 +52,8 @@ interface Circumstances {
  */
 export function planLogRetention(view: CatalogView, id: DatabaseId, circumstances: Circumstances) {
   const { nowMs, isOngoing, isOverShare, isRetentionUnsure } = circumstances;
-  const [archive, backups] = [walArchiveOf(view, id), finishedBackups(view, id.stack)];
+  const archive = walArchiveOf(view, id);
+  const backups = finishedBackups(view, id.stack);
   const oldestMs = nowMs - Math.max(WINDOW_DAYS_MIN, scheduleOf(view, id.stack).keep.daily) * DAY_MS;
   const keptSinceMs = isRetentionUnsure ? 0 : oldestMs;
   const all = basedChainsOf(archive, backups, isOngoing);

@@ -51,7 +51,8 @@ export function sortLogSnapshots(
     recorded.flatMap(({ data }) => data.refs.flatMap((ref) => ('snapshotId' in ref ? ref.snapshotId : []))),
   );
   const byChain = Map.groupBy(recorded, ({ chain }) => chain);
-  const [kept, replaced] = [new Set<string>(), new Set<string>()];
+  const kept = new Set<string>();
+  const replaced = new Set<string>();
   for (const { snapshotId, piece } of piecesAmong(snapshots, target, meshId)) {
     const whole = byChain
       .get(piece.chain)

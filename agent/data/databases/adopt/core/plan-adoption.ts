@@ -1,15 +1,20 @@
-import { databaseEngines, dataPathOf, majorVersionOf, shortNameOf } from '../../../../../protocol/database-engines.ts';
+import {
+  databaseEngines,
+  dataPathOf,
+  majorVersionOf,
+  shortNameOf,
+} from '../../../../../protocol/data/database-engines.ts';
 import { ShoalError } from '../../../../../protocol/errors.ts';
-import { parseImageReference } from '../../../../../protocol/image-reference.ts';
+import { parseImageReference } from '../../../../../protocol/images/image-reference.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { isWithin } from '../../../../../protocol/route-policies.ts';
 import {
   type DatabaseEngine,
   type DatabaseRecord,
   LINKED_NAME,
 } from '../../../../../protocol/schemas/data/database.ts';
 import type { VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
-import { secretPathOf } from '../../../../../protocol/secret-refs.ts';
+import { isWithin } from '../../../../../protocol/traffic/route-policies.ts';
+import { secretPathOf } from '../../../../../protocol/workloads/secret-refs.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { databaseOn } from '../../../../storage/volumes/core/database-owners.ts';
 import { containerMounts, normalPath, usesOfAll, volumeNameOf } from '../../../../storage/volumes/core/mounts.ts';

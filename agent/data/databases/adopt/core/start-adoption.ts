@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { engineOfImage, shortNameOf } from '../../../../../protocol/database-engines.ts';
+import { engineOfImage, shortNameOf } from '../../../../../protocol/data/database-engines.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import { DatabaseEngine, DatabaseName, LinkedName } from '../../../../../protocol/schemas/data/database.ts';
@@ -37,7 +37,8 @@ export function startAdoption(
   const id = { stack, name };
   const database = fullNameOf(id);
   if (readDatabase(view, stack, name)) return refuse('already-exists', msg('databases.exists', { database }));
-  const [app, deployed] = [readApp(view, stack, name), deployedVersionOf(view, id)];
+  const app = readApp(view, stack, name);
+  const deployed = deployedVersionOf(view, id);
   if (app === undefined) return refuse('not-found', msg('apps.app-not-found', { stack, app: name }));
   if (!deployed?.deployment.replicas) return refuse('conflict', msg('databases.not-running', { database }));
   const { deployment, version } = deployed;

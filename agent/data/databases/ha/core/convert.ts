@@ -28,7 +28,8 @@ export function whyNotReplicated(
   spec: VersionSpec,
   cluster: string,
 ): Message | undefined {
-  const [fields, volumes] = [unsupportedFieldsOf(spec), haVolumesOf(view, record)];
+  const fields = unsupportedFieldsOf(spec);
+  const volumes = haVolumesOf(view, record);
   if (record.engine !== 'postgres') return msg('ha.only-postgres');
   if (/:[^/]*alpine[^/]*$/.test(spec.image)) return msg('ha.needs-apt', { image: spec.image });
   if (cluster !== 'default') return msg('ha.other-cluster');

@@ -1,8 +1,8 @@
-import { staleReason } from '../../../../../protocol/container-status.ts';
 import { ulid } from '../../../../../protocol/ids.ts';
 import type { DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
 import type { Container } from '../../../../../protocol/schemas/foundation/host.ts';
 import type { ActiveCopy, VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
+import { staleReason } from '../../../../../protocol/workloads/container-status.ts';
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
 import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
 import type { Context } from '../../../../foundation/lib/core/context.ts';

@@ -1,4 +1,4 @@
-import { compareMajorVersions } from '../../../../../protocol/database-engines.ts';
+import { compareMajorVersions } from '../../../../../protocol/data/database-engines.ts';
 import type { Report } from './report.ts';
 import type { Dialect, Span } from './sql-filter.ts';
 

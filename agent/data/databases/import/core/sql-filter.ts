@@ -41,7 +41,9 @@ export class SqlFilter {
   push(chunk: string, isLast = false): string {
     const text = this.#rest + chunk;
     const limit = isLast ? text.length : text.length - TOKEN_CHARS;
-    let [at, taken, output] = [1, 1, ''];
+    let at = 1;
+    let taken = 1;
+    let output = '';
     const takeUntil = (end: number) => {
       if (this.#state === 'holding') this.#head += text.slice(taken, end);
       else if (this.#state !== 'dropping') output += text.slice(taken, end);

@@ -1,4 +1,4 @@
-import { importChoicesOf } from '../../../../../protocol/import-choices.ts';
+import { importChoicesOf } from '../../../../../protocol/data/import-choices.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import type { CatalogView, DecideContext, Verdict } from '../../../../foundation/catalog/core/verdict.ts';

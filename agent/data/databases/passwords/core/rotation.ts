@@ -1,10 +1,10 @@
 import Type from 'typebox';
-import { endedOf } from '../../../../../protocol/ended-replicas.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { isJob } from '../../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import { DatabaseName, type DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
+import { endedOf } from '../../../../../protocol/workloads/ended-replicas.ts';
+import { isJob } from '../../../../../protocol/workloads/run-state.ts';
 import {
   type CatalogView,
   type DecideContext,

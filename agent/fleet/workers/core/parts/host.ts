@@ -1,6 +1,6 @@
-import { isInCluster } from '../../../../../protocol/private-cluster.ts';
+import { isInCluster } from '../../../../../protocol/foundation/private-cluster.ts';
+import { WORKER_LABEL } from '../../../../../protocol/foundation/worker-labels.ts';
 import type { Event } from '../../../../../protocol/schemas/foundation/event.ts';
-import { WORKER_LABEL } from '../../../../../protocol/worker-labels.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { eventRecords } from '../../../../foundation/events/records.ts';
 import { intentOf } from '../../../../foundation/hosts/core/hosts.ts';

@@ -1,13 +1,13 @@
+import { withoutUndefined } from '../../../../../protocol/foundation/setting-reader.ts';
+import { unknownCapacity } from '../../../../../protocol/foundation/unknown-capacity.ts';
 import type { HostId } from '../../../../../protocol/ids.ts';
-import { newVersionPercent } from '../../../../../protocol/rollout-phase.ts';
-import { isAwaitedRoute } from '../../../../../protocol/route-ports.ts';
 import type { ContainerState, HostRecord } from '../../../../../protocol/schemas/foundation/host.ts';
 import { shortIdOf } from '../../../../../protocol/schemas/traffic/nat-paths.ts';
 import type { NetworkAttachment } from '../../../../../protocol/schemas/traffic/network.ts';
 import type { App, Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
-import { withoutUndefined } from '../../../../../protocol/setting-reader.ts';
-import { unknownCapacity } from '../../../../../protocol/unknown-capacity.ts';
+import { isAwaitedRoute } from '../../../../../protocol/traffic/route-ports.ts';
+import { newVersionPercent } from '../../../../../protocol/workloads/rollout-phase.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { allowListRecords, ownerRecords } from '../../../../foundation/access/records.ts';
 import { operationRecords } from '../../../../foundation/catalog/records.ts';

@@ -106,7 +106,8 @@ function endAlerts(step: Step): void {
 /** Returns the unsent alerts that belong in the next message about hosts, and those that are due by themselves. */
 function sortOut(step: Step, losses: readonly Loss[], causes: readonly Loss[]) {
   const { situation } = step;
-  const [effects, others]: [TrackedAlert[], TrackedAlert[]] = [[], []];
+  const effects: TrackedAlert[] = [];
+  const others: TrackedAlert[] = [];
   let heldFailures = 0;
   for (const alert of step.alerts) {
     if (alert.host !== undefined || alert.state === 'sent') continue;

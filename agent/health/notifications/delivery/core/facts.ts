@@ -1,8 +1,8 @@
-import { staleReason } from '../../../../../protocol/container-status.ts';
-import { endedOf } from '../../../../../protocol/ended-replicas.ts';
-import { isJob } from '../../../../../protocol/run-state.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
-import { isAsleep } from '../../../../../protocol/sleep.ts';
+import { isAsleep } from '../../../../../protocol/stacks/sleep.ts';
+import { staleReason } from '../../../../../protocol/workloads/container-status.ts';
+import { endedOf } from '../../../../../protocol/workloads/ended-replicas.ts';
+import { isJob } from '../../../../../protocol/workloads/run-state.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { isGone, isSettled, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 import { standbySetsOf } from '../../../../storage/standbys/core/sets.ts';

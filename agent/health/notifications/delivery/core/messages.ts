@@ -75,7 +75,9 @@ const partialLosses: Readonly<Record<string, string>> = {
 /** Says what became of each app. Those that still lack replicas come first. */
 function describeApps(losses: readonly Loss[], { appOf }: Situation) {
   const sinceMs = Math.min(...losses.map(({ alert }) => alert.sinceMs)) - DETECTION_MS;
-  const [waiting, unknown, running]: [string[], string[], string[]] = [[], [], []];
+  const waiting: string[] = [];
+  const unknown: string[] = [];
+  const running: string[] = [];
   for (const app of new Set(losses.flatMap(({ apps }) => apps))) {
     const facts = appOf(app);
     if (facts === undefined || facts.desired === 0) continue;
@@ -115,7 +117,8 @@ function describeVolumes({ name: host, alert, volumes }: Loss): string[] {
 /** Says what has happened to each host. Only one that no longer responds is called lost. */
 function summarizeLosses(losses: readonly Loss[]): string {
   const parts = [...Map.groupBy(losses, ({ alert }) => alert.incident.kind)].map(([kind, same]) => {
-    const [names, isOne] = [listOf(same.map(({ name }) => name)), same.length === 1];
+    const names = listOf(same.map(({ name }) => name));
+    const isOne = same.length === 1;
     if (kind in partialLosses) return `${partialLosses[kind]} on ${names} is down`;
     const what = kind === 'host.shut-down' ? 'shut down' : `${isOne ? 'was' : 'were'} lost`;
     return `${isOne ? 'Host' : 'Hosts'} ${names} ${what}`;
@@ -156,7 +159,8 @@ export function outageMessage(
       : ['No volume has failed over, so no writes were discarded.']),
   ];
   // Data loss must not be among the alerts that do not fit.
-  const [failures, conditions] = [effects.filter(isFailure), effects.filter((each) => !isFailure(each))];
+  const failures = effects.filter(isFailure);
+  const conditions = effects.filter((each) => !isFailure(each));
   const alerts = [...hosts.slice(0, NAMES_SHOWN), ...failures, ...hosts.slice(NAMES_SHOWN), ...conditions];
   // A channel cuts a long message from the end, where the incidents are.
   const failovers = failures.flatMap(({ incident }) =>

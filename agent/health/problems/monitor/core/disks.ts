@@ -36,7 +36,8 @@ export type DiskHistory = Readonly<Record<Scale, readonly Period[]>>;
 export function addToHistory(history: DiskHistory | undefined, free: number, nowMs: number): DiskHistory {
   function add(scale: Scale): readonly Period[] {
     const periods = history?.[scale] ?? [];
-    const [index, last] = [Math.floor(nowMs / scales[scale].periodMs), periods.at(-1)];
+    const index = Math.floor(nowMs / scales[scale].periodMs);
+    const last = periods.at(-1);
     if (last?.index !== index) return [...periods.slice(-KEPT_PERIODS), { index, minFree: free, maxFree: free }];
     return periods.with(-1, { index, minFree: Math.min(last.minFree, free), maxFree: Math.max(last.maxFree, free) });
   }
@@ -49,11 +50,13 @@ export function addToHistory(history: DiskHistory | undefined, free: number, now
  * part of a saw-tooth.
  */
 function forecast({ total, free }: DiskLevel, history: DiskHistory, scale: Scale) {
-  const [periods, { periodMs, aheadMs }] = [history[scale], scales[scale]];
+  const periods = history[scale];
+  const { periodMs, aheadMs } = scales[scale];
   const recent = periods.slice(-TREND_PERIODS - 1, -1).map(({ maxFree }) => maxFree);
   const growths = recent.slice(1).map((maxFree, index) => (recent[index] ?? 0) - maxFree);
   const leftMsAt = (growth: number) => (growth > 0 ? (free / growth) * periodMs : Number.POSITIVE_INFINITY);
-  const [slowest, hasTrend] = [Math.min(...growths), recent.length === TREND_PERIODS];
+  const slowest = Math.min(...growths);
+  const hasTrend = recent.length === TREND_PERIODS;
   const lowestBefore = Math.min(...periods.slice(0, -TREND_PERIODS - 1).map(({ minFree }) => minFree));
   const isHigh =
     hasTrend && leftMsAt(slowest) <= aheadMs && free < total * FORECAST_FREE_SHARE && free < lowestBefore - slowest;
@@ -71,8 +74,10 @@ export function diskReadings(
 ): Reading[] {
   const { path, unit, total, free } = disk;
   const mark = Math.min(total / 10, FULL_MARK_MAX[unit]);
-  const [slow, fast] = [forecast(disk, history, 'slow'), forecast(disk, history, 'fast')];
-  const [isFull, isNearlyFull] = [free < mark, free < 1.5 * mark];
+  const slow = forecast(disk, history, 'slow');
+  const fast = forecast(disk, history, 'fast');
+  const isFull = free < mark;
+  const isNearlyFull = free < 1.5 * mark;
   const params = {
     host,
     path,

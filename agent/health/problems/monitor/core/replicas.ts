@@ -1,4 +1,4 @@
-import { maxThresholds } from '../../../../../protocol/alert-settings.ts';
+import { maxThresholds } from '../../../../../protocol/health/alert-settings.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../../../protocol/schemas/foundation/host.ts';
 import { alertLimits } from '../../../../../protocol/schemas/health/alert.ts';

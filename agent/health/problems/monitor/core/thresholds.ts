@@ -1,4 +1,4 @@
-import { type AlertSetting, defaultThresholds } from '../../../../../protocol/alert-settings.ts';
+import { type AlertSetting, defaultThresholds } from '../../../../../protocol/health/alert-settings.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 
 const settingsByKind: Readonly<Record<string, AlertSetting>> = {

@@ -1,6 +1,6 @@
+import { isProblemKind, problemKinds } from '../../../../../protocol/health/problem-kinds.ts';
 import { newId } from '../../../../../protocol/ids.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { isProblemKind, problemKinds } from '../../../../../protocol/problem-kinds.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import { type Silence, silenceLimits } from '../../../../../protocol/schemas/health/silence.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';

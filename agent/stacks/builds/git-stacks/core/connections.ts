@@ -27,7 +27,8 @@ export function mergeSettings(stack: string, before: GitSettings | undefined, ch
   const url = changes.url ?? before?.url;
   if (url === undefined) throw new ShoalError('invalid-request', msg('pushes.not-connected', { stack }));
   // A token must not go to another server, and a deploy key does not work over HTTP.
-  const [old, next] = [parseGitUrl(before?.url ?? url), parseGitUrl(url)];
+  const old = parseGitUrl(before?.url ?? url);
+  const next = parseGitUrl(url);
   const isMoved = old.host !== next.host || old.scheme !== next.scheme;
   const { branch, tag } = changes;
   if (branch && (tag || branch.includes('*'))) throw new ShoalError('invalid-request', msg('triggers.one-line'));

@@ -1,7 +1,7 @@
-import type { Values } from '../../../../../protocol/mask-text.ts';
-import { textMaskOf } from '../../../../../protocol/mask-text.ts';
+import type { Values } from '../../../../../protocol/foundation/mask-text.ts';
+import { textMaskOf } from '../../../../../protocol/foundation/mask-text.ts';
+import { isPreviewVariable } from '../../../../../protocol/foundation/names.ts';
 import { fromDetail, type Message, toDetail } from '../../../../../protocol/messages/message.ts';
-import { isPreviewVariable } from '../../../../../protocol/names.ts';
 import type { StackNotice } from '../../../../../protocol/schemas/stacks/stack-document.ts';
 
 const NOTICES_KEPT = 20;

@@ -1,7 +1,7 @@
-import { deploysOf } from '../../../../../protocol/build-summary.ts';
 import { fromDetail } from '../../../../../protocol/messages/message.ts';
 import type { Build } from '../../../../../protocol/schemas/stacks/build.ts';
 import type { BuildDefinition } from '../../../../../protocol/schemas/stacks/build-definition.ts';
+import { deploysOf } from '../../../../../protocol/stacks/build-summary.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { isActive } from '../../core/progress.ts';
 import { buildsOf, mayReuse } from '../../core/queue.ts';

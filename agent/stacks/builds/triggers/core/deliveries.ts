@@ -32,7 +32,8 @@ export function acceptDelivery(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const [primaryKey, state] = [triggerRecords.key(subject), readTriggerState(view, subject)];
+  const primaryKey = triggerRecords.key(subject);
+  const state = readTriggerState(view, subject);
   if (state.deliveries.some((each) => each.id === id && each.state !== 'failed'))
     return { ok: true, writes: [], primaryKey, body: { status: 'duplicate' } satisfies WebhookReceipt };
   if (state.deliveries.filter(isPending).length >= PENDING_MAX)

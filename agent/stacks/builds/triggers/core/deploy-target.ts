@@ -1,8 +1,8 @@
-import { deploysOf } from '../../../../../protocol/build-summary.ts';
-import { resolvedImage } from '../../../../../protocol/image-reference.ts';
+import { resolvedImage } from '../../../../../protocol/images/image-reference.ts';
 import { fromDetail, type Message, msg } from '../../../../../protocol/messages/message.ts';
 import type { BuildDeploy } from '../../../../../protocol/schemas/stacks/build.ts';
 import type { BuildDefinition } from '../../../../../protocol/schemas/stacks/build-definition.ts';
+import { deploysOf } from '../../../../../protocol/stacks/build-summary.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../../foundation/operations/core/lifecycle.ts';
 import { readApp } from '../../../../workloads/apps/core/apps.ts';

@@ -1,8 +1,8 @@
-import { extrasOf, mapExtras } from '../../../../../protocol/extra-containers.ts';
 import type { Command } from '../../../../../protocol/schemas/commands.ts';
 import type { StackDocument } from '../../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StoredFile } from '../../../../../protocol/schemas/workloads/file.ts';
 import type { StoredSpec, Version, VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
+import { extrasOf, mapExtras } from '../../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import type { PinnedApp } from '../change-set.ts';
 import type { Draft } from '../draft.ts';
@@ -67,7 +67,8 @@ const settingsUnder = (prefix: string, fields: Fields): object =>
 export function mergeApp(view: CatalogView, input: Input, app: PinnedApp, drift: Drift | undefined): PinnedApp {
   const overrides = drift?.wanted.filter(({ path }) => !isRouteKey(path[0])) ?? [];
   if (drift?.live === undefined || overrides.length === 0) return app;
-  const [{ declared }, { version }] = [drift.baseline, drift.live];
+  const { declared } = drift.baseline;
+  const { version } = drift.live;
   const stored = storedSpecOf(view, input, app);
   const next = declaredFields(app, stored);
   const merged = mergeFields(

@@ -1,7 +1,7 @@
-import { policyPathOf } from '../../../../../protocol/route-policies.ts';
+import { withoutUndefined } from '../../../../../protocol/foundation/setting-reader.ts';
 import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../../protocol/schemas/traffic/route-policy.ts';
-import { withoutUndefined } from '../../../../../protocol/setting-reader.ts';
+import { policyPathOf } from '../../../../../protocol/traffic/route-policies.ts';
 import type { Put } from '../change-set.ts';
 import {
   type Change,
@@ -68,7 +68,8 @@ function policiesFor(put: Put, old: RouteRecord, merged: Fields, live: Fields): 
  */
 export function mergeRoute(put: Put, old: RouteRecord, drift: Drift | undefined): Put {
   const base = partOf(drift?.baseline.declared[routeKeyOf(old)]);
-  const [next, live] = [routeFields(put), liveRouteFields(old, base)];
+  const next = routeFields(put);
+  const live = liveRouteFields(old, base);
   const overrides = overridesOf(old, live, drift);
   const merged = withoutOpenings(mergeFields(base, next, overrides), next, live);
   const resets = filterFields(ROUTE_DEFAULTS, (key) => key in live);

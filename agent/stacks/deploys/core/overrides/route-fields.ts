@@ -1,11 +1,11 @@
-import { policyPathOf } from '../../../../../protocol/route-policies.ts';
-import { routeAddressKeyOf } from '../../../../../protocol/route-syntax.ts';
 import {
   type RouteRecord,
   type RouteRequest,
   routeOptionResets,
 } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { BasicAuthUser, RoutePolicy } from '../../../../../protocol/schemas/traffic/route-policy.ts';
+import { policyPathOf } from '../../../../../protocol/traffic/route-policies.ts';
+import { routeAddressKeyOf } from '../../../../../protocol/traffic/route-syntax.ts';
 import { normalizeAddress } from '../../../../traffic/ingress/core/route-validation.ts';
 import { type Fields, fieldsOf, filterFields, parseValue } from './fields.ts';
 

@@ -1,7 +1,7 @@
-import { containerOptions, mapOptions, type OptionName } from '../../../../../protocol/container-options.ts';
-import { extraFields } from '../../../../../protocol/extra-containers.ts';
 import { type StoredExtra, StoredSpec } from '../../../../../protocol/schemas/workloads/version.ts';
-import { secretPathOf } from '../../../../../protocol/secret-refs.ts';
+import { containerOptions, mapOptions, type OptionName } from '../../../../../protocol/workloads/container-options.ts';
+import { extraFields } from '../../../../../protocol/workloads/extra-containers.ts';
+import { secretPathOf } from '../../../../../protocol/workloads/secret-refs.ts';
 import { canonicalJson } from '../../../../foundation/lib/core/canonical-json.ts';
 import { type Fields, fieldsOf, filterFields, parseValue, partOf, splitKey, type Value } from './fields.ts';
 

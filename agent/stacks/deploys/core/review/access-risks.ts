@@ -1,9 +1,9 @@
-import { MAIN } from '../../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { isWithin, policyPathOf } from '../../../../../protocol/route-policies.ts';
-import { formatRoute } from '../../../../../protocol/route-syntax.ts';
 import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
 import { accessRules, hasAccessRule, type RoutePolicy } from '../../../../../protocol/schemas/traffic/route-policy.ts';
+import { isWithin, policyPathOf } from '../../../../../protocol/traffic/route-policies.ts';
+import { formatRoute } from '../../../../../protocol/traffic/route-syntax.ts';
+import { MAIN } from '../../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { appPathOf } from '../../../../traffic/ingress/core/bypasses.ts';
 import { nameOf } from '../../../../traffic/ingress/core/route-table.ts';

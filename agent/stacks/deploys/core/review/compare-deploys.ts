@@ -28,7 +28,8 @@ function appIn(deploy: DeclaredStack, name: string) {
 export function compareDeploys(from: DeclaredStack, to: DeclaredStack, mask: Mask): FieldChange[] {
   const names = union(...[from, to].map(({ apps }) => apps.map(({ name }) => name))).sort();
   const ofApps = names.flatMap((app): FieldChange[] => {
-    const [a, b] = [appIn(from, app), appIn(to, app)];
+    const a = appIn(from, app);
+    const b = appIn(to, app);
     if (a && b) return visibleChanges(a, b).map((change) => describeChange(app, change, mask));
     return [{ app, field: 'app', [a ? 'from' : 'to']: (a ?? b)?.version.spec.image }];
   });

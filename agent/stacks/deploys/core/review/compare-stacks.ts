@@ -43,7 +43,8 @@ export function compareStacks(view: CatalogView, from: ReviewInput, to: ReviewIn
   const mask = joinMasks(from.mask, to.mask);
   const names = union(...[from, to].map(({ stack }) => inventoryOf(view, stack).apps)).sort();
   const ofApps = names.flatMap((app): FieldChange[] => {
-    const [a, b] = [appIn(view, from, app), appIn(view, to, app)];
+    const a = appIn(view, from, app);
+    const b = appIn(view, to, app);
     if (a && b) {
       // Each stack builds into its own repositories.
       const [one, other] = [a, b].map(({ version }) => version.resolvedImage?.split('@')[1]);

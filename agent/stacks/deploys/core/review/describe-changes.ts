@@ -1,8 +1,8 @@
-import { extraFields, pinnedImageOf } from '../../../../../protocol/extra-containers.ts';
+import { isMapping } from '../../../../../protocol/foundation/setting-reader.ts';
 import type { FieldChange } from '../../../../../protocol/schemas/stacks/stack-review.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
-import { isMapping } from '../../../../../protocol/setting-reader.ts';
 import { writeBytes, writeCores, writeDuration } from '../../../../../protocol/units.ts';
+import { extraFields, pinnedImageOf } from '../../../../../protocol/workloads/extra-containers.ts';
 import { HIDDEN } from '../../../../foundation/access/core/hide-config.ts';
 import { compareText } from '../../../../foundation/lib/core/order.ts';
 import {

@@ -1,7 +1,7 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../../protocol/route-syntax.ts';
 import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { StackInventory } from '../../../../../protocol/schemas/workloads/stack.ts';
+import { formatRoute } from '../../../../../protocol/traffic/route-syntax.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import type { Baseline } from '../change-set.ts';

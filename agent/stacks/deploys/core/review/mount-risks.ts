@@ -1,7 +1,7 @@
-import { extrasOf } from '../../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { isWithin } from '../../../../../protocol/route-policies.ts';
 import type { StackInventory } from '../../../../../protocol/schemas/workloads/stack.ts';
+import { isWithin } from '../../../../../protocol/traffic/route-policies.ts';
+import { extrasOf } from '../../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { currentCopy } from '../../../../storage/volumes/core/copies.ts';
 import { baseName, containerMounts, normalPath } from '../../../../storage/volumes/core/mounts.ts';
@@ -76,7 +76,8 @@ export function* mountRisks(
   const oldPins = { ...pins, ...inventoryOf(before, stack).pins };
   for (const [name, app] of sides.before) {
     const successor = sides.after.get(name);
-    const [olds, news] = [storageOf(before, app, oldPins), successor ? storageOf(view, successor, pins) : []];
+    const olds = storageOf(before, app, oldPins);
+    const news = successor ? storageOf(view, successor, pins) : [];
     for (const old of olds) {
       const { source, target, volume } = old;
       if (source === undefined) continue;

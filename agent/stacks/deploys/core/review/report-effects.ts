@@ -1,8 +1,8 @@
-import { fromAllContainers } from '../../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { StackRequest } from '../../../../../protocol/schemas/stacks/stack.ts';
-import { failoverDelaysMs } from '../../../../../protocol/standby-age.ts';
+import { failoverDelaysMs } from '../../../../../protocol/storage/standby-age.ts';
 import { writeDuration } from '../../../../../protocol/units.ts';
+import { fromAllContainers } from '../../../../../protocol/workloads/extra-containers.ts';
 import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { deployStateOf } from '../../../../workloads/apps/core/stacks.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';

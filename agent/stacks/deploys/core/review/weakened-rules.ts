@@ -1,4 +1,4 @@
-import { contains } from '../../../../../protocol/ipv4.ts';
+import { contains } from '../../../../../protocol/foundation/ipv4.ts';
 import type { RoutePolicy } from '../../../../../protocol/schemas/traffic/route-policy.ts';
 import { isSame } from '../overrides/fields.ts';
 

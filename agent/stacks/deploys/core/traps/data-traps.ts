@@ -1,5 +1,5 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { isSystemPath } from '../../../../../protocol/system-paths.ts';
+import { isSystemPath } from '../../../../../protocol/workloads/system-paths.ts';
 import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { linksOf } from '../../../../traffic/network/core/database-links.ts';
 import { volumesWithData } from '../review/mount-risks.ts';

@@ -3,10 +3,10 @@ import {
   dataPathOf,
   findEngine,
   majorVersionOf,
-} from '../../../../../protocol/database-engines.ts';
+} from '../../../../../protocol/data/database-engines.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { isWithin } from '../../../../../protocol/route-policies.ts';
-import { isJob } from '../../../../../protocol/run-state.ts';
+import { isWithin } from '../../../../../protocol/traffic/route-policies.ts';
+import { isJob } from '../../../../../protocol/workloads/run-state.ts';
 import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { isExclusive, normalPath } from '../../../../storage/volumes/core/mounts.ts';
 import { serverOf } from '../database-servers.ts';
@@ -23,7 +23,8 @@ const engineOf = ({ spec }: Subject) => findEngine(serverOf(spec)?.name ?? '');
 
 /** The tag of any other image, such as the user's own, is not the server's version. */
 function versionOf(app: Subject): string | undefined {
-  const [engine, { image }] = [engineOf(app), app.spec];
+  const engine = engineOf(app);
+  const { image } = app.spec;
   return engine && serverOf({ image }) && majorVersionOf(engine, image);
 }
 
@@ -32,7 +33,8 @@ const keepsData = (app: Subject, old: Subject): boolean =>
 
 /** Returns the data directory, if the image's own entry point starts the server, so that the directory is known. */
 function directoryOf(app: Subject): string | undefined {
-  const [engine, { image, entrypoint, command = [], env }] = [engineOf(app), app.spec];
+  const engine = engineOf(app);
+  const { image, entrypoint, command = [], env } = app.spec;
   const isPlain = !entrypoint && SERVER_COMMAND.test(command[0] ?? '-') && !/-(D|datadir|dbpath)/.test(command.join());
   if (!engine || !isPlain || !serverOf({ image }) || isJob(app.app)) return undefined;
   return normalPath((engine === 'postgres' && env?.PGDATA) || dataPathOf(engine, versionOf(app) ?? ''));
@@ -40,7 +42,8 @@ function directoryOf(app: Subject): string | undefined {
 
 /** Returns the volume with the data directory. A mount further up is hidden by the image's `VOLUME`, unless PGDATA avoids that. */
 function dataVolumeOf(app: Subject) {
-  const [directory, { volumes = [], env }] = [directoryOf(app), app.spec];
+  const directory = directoryOf(app);
+  const { volumes = [], env } = app.spec;
   if (directory === undefined) return undefined;
   const holdsData = (path: string) => (env?.PGDATA ? isWithin(directory, path) : directory === path);
   return volumes.find(({ target, readOnly }) => !readOnly && holdsData(normalPath(target)));
@@ -59,7 +62,10 @@ export const firstStartSettingChanged: Trap = (app, old) => {
 
 /** PostgreSQL opens only data of its own major version, and MongoDB also that of the one before. No server opens newer data. */
 export const majorVersionChanged: Trap = (app, old) => {
-  const [engine, from, to, { name }] = [engineOf(app), versionOf(old), versionOf(app), app];
+  const engine = engineOf(app);
+  const from = versionOf(old);
+  const to = versionOf(app);
+  const { name } = app;
   if (engine === undefined || engine !== engineOf(old) || !keepsData(app, old)) return undefined;
   if (from === undefined || to === undefined) {
     const imageOf = ({ version }: Subject) => version.resolvedImage?.split('@')[1] ?? version.spec.image;
@@ -71,7 +77,8 @@ export const majorVersionChanged: Trap = (app, old) => {
 };
 
 export const dataDirectoryMoved: Trap = (app, old) => {
-  const [from, to] = [directoryOf(old), directoryOf(app)];
+  const from = directoryOf(old);
+  const to = directoryOf(app);
   if (!from || !to || from === to || app.spec.env?.PGDATA === old.spec.env?.PGDATA) return undefined;
   const isMountMovedToo = dataVolumeOf(old)?.target === from && dataVolumeOf(app)?.target === to;
   return !isMountMovedToo && keepsData(app, old) && msg('traps.directory-moved', { name: app.name });

@@ -87,7 +87,8 @@ function stackIn(view: CatalogView, { stack, pruned, hostCount, secrets }: Traps
 
 /** Lists the traps that a change leads into. One that applied before the change is not reported again. */
 export function findTraps({ before, view }: Pick<Draft, 'before' | 'view'>, input: TrapsInput) {
-  const [past, planned] = [stackIn(before, { ...input, pruned: [] }), stackIn(view, input)];
+  const past = stackIn(before, { ...input, pruned: [] });
+  const planned = stackIn(view, input);
   const removed = input.pruned.flatMap((name) => past.read(name) ?? []);
   const found = new Map<string, { readonly level: Level; readonly app: string; readonly message: Message }>();
   for (const name of [...input.names, ...input.pruned]) {

@@ -1,7 +1,7 @@
-import { appNamesOf } from '../../../../../protocol/app-names.ts';
-import { PROGRAM_SETTINGS, programSettingsOf, shownNamesOf } from '../../../../../protocol/host-programs.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../../../protocol/route-syntax.ts';
+import { formatRoute } from '../../../../../protocol/traffic/route-syntax.ts';
+import { appNamesOf } from '../../../../../protocol/workloads/app-names.ts';
+import { PROGRAM_SETTINGS, programSettingsOf, shownNamesOf } from '../../../../../protocol/workloads/host-programs.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { liveRoutes } from '../../../../traffic/ingress/core/live-routes.ts';
 import { covers, databaseKeyOf, linksOf } from '../../../../traffic/network/core/database-links.ts';

@@ -1,6 +1,6 @@
 import type { Message } from '../../../../../protocol/messages/message.ts';
 import type { StoredSpec } from '../../../../../protocol/schemas/workloads/version.ts';
-import { secretPathOf } from '../../../../../protocol/secret-refs.ts';
+import { secretPathOf } from '../../../../../protocol/workloads/secret-refs.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import type { LiveApp } from '../overrides/app-fields.ts';
 import { storageOf, volumesWithData } from '../review/mount-risks.ts';

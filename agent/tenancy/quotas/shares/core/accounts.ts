@@ -1,7 +1,7 @@
-import { namespaceOf } from '../../../../../protocol/image-reference.ts';
+import { namespaceOf } from '../../../../../protocol/images/image-reference.ts';
+import { cacheNamespace } from '../../../../../protocol/images/upstream-cache.ts';
 import { resourceKinds } from '../../../../../protocol/schemas/resource-kinds.ts';
 import type { OwnedKind } from '../../../../../protocol/schemas/tenancy/team.ts';
-import { cacheNamespace } from '../../../../../protocol/upstream-cache.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { findMeshRobot } from '../../../../foundation/access/core/token-actor.ts';
 import { findUser, teamsOf } from '../../../../foundation/access/core/users.ts';

@@ -22,7 +22,8 @@ export class ShareLedger {
     for (const charge of [...freed, ...chargesOf(after)]) this.#add(charge);
     // History is deleted by Shoal, and has its own limit.
     if (deletedAtMs === undefined || isHistory({ key })) return;
-    const [step, account] = [retentionStep(deletedAtMs), freed[0]?.account ?? accountOf(key, () => ({}))];
+    const step = retentionStep(deletedAtMs);
+    const account = freed[0]?.account ?? accountOf(key, () => ({}));
     const ofStep = this.#deletions.get(step) ?? new Map<Account | undefined, number>();
     this.#deletions.set(step, ofStep);
     addTo(ofStep, account, 1);

@@ -122,7 +122,8 @@ export function chargesOf(record: Footprint | undefined, sign: 1 | -1 = 1): Char
     return parsed;
   };
   const senderOf = ({ actor }: Fields) => (typeof actor === 'string' ? actor : senderIn(keysIn(fields())));
-  const [kind, account] = [kindOf(record.key), accountOf(record.key, fields)];
+  const kind = kindOf(record.key);
+  const account = accountOf(record.key, fields);
   return allDefinitions
     .filter(([, { kinds, counts }]) => (kinds?.includes(kind) ?? true) && (counts?.(fields, record) ?? true))
     .map(([limit, { unit, itemsOf }]) => ({

@@ -40,7 +40,8 @@ export class UpkeepRoom {
     const { limit, holder } = demand;
     if (limit === 'deletions') return [];
     if (!isSizeLimit(limit) && limit !== 'request-history') return [demand];
-    const [id, widened] = [`${limit} ${holder}`, { ...demand, tolerance: TOLERANCE }];
+    const id = `${limit} ${holder}`;
+    const widened = { ...demand, tolerance: TOLERANCE };
     const excess = excessOf(state, widened);
     if (excess === undefined) {
       this.#ceilings.delete(id);

@@ -62,7 +62,8 @@ export function planChanges(wanted: WantedZone, entries: readonly ZoneEntry[]) {
   const isOwn = ({ owner }: ZoneEntry) => owner !== undefined && (owner === meshId || owner === takeOverFrom);
   const byName = Map.groupBy(entries, ({ name }) => name);
   const targets = targetsOf(wanted);
-  const [changes, conflicts]: [NameChange[], NameProblem[]] = [[], []];
+  const changes: NameChange[] = [];
+  const conflicts: NameProblem[] = [];
 
   for (const [name, target] of targets) {
     const found = byName.get(name) ?? [];

@@ -1,4 +1,4 @@
-import { DNS_TTL_SECONDS } from '../../../../../protocol/dns-ttl.ts';
+import { DNS_TTL_SECONDS } from '../../../../../protocol/traffic/dns-ttl.ts';
 import { type NameChange, parseProof, proofOf, type ZoneEntry } from './plan-changes.ts';
 
 /** Other names and values could end a word or a line of an nsupdate script. */
@@ -23,7 +23,8 @@ export function parseTransfer(output: string, zone: string): ZoneEntry[] | undef
   if (all.length < 2 || all[0]?.type !== 'SOA' || all.at(-1)?.type !== 'SOA') return undefined;
   const proofs = new Map<string, ZoneEntry>();
   const records = all.filter(({ name, type, value }) => {
-    const [proven, proof] = [provenNameOf(name), type === 'TXT' ? parseProof(value) : undefined];
+    const proven = provenNameOf(name);
+    const proof = type === 'TXT' ? parseProof(value) : undefined;
     if (proven === undefined || proof === undefined || !SAFE_NAME.test(proven)) return type !== 'NS' || name !== zone;
     proofs.set(`${proven} ${value}`, { name: proven, type: 'orphan', ...proof });
     return false;

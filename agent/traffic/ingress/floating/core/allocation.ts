@@ -1,4 +1,4 @@
-import { parseRules } from '../../../../../protocol/constraints.ts';
+import { parseRules } from '../../../../../protocol/foundation/constraints.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { TypeOf } from '../../../../../protocol/resources/resource.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';

@@ -1,4 +1,4 @@
-import { addressToNumber, contains, numberToAddress, parseCidr } from '../../../../../protocol/ipv4.ts';
+import { addressToNumber, contains, numberToAddress, parseCidr } from '../../../../../protocol/foundation/ipv4.ts';
 import { type Message, msg } from '../../../../../protocol/messages/message.ts';
 import type { FloatingRange } from '../../../../../protocol/schemas/traffic/floating.ts';
 import type { FloatingStatus } from '../../../network/core/floating.ts';
@@ -10,7 +10,8 @@ type Range = Pick<FloatingRange, 'first' | 'last'>;
 export function parseRange(text: string): Range | undefined {
   const [first = '', last = first, ...rest] = text.split('-').map((part) => part.trim());
   if (rest.length > 0 || !isAddress(first) || !isAddress(last)) return undefined;
-  const [from, to] = [addressToNumber(first), addressToNumber(last)];
+  const from = addressToNumber(first);
+  const to = addressToNumber(last);
   return from <= to && contains(`${first}/24`, last) && from % 256 > 0 && to % 256 < 255 ? { first, last } : undefined;
 }
 

@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os';
 import { messageOfError } from '../../../../../protocol/errors.ts';
+import { gatewayOf } from '../../../../../protocol/foundation/ipv4.ts';
 import type { HostId } from '../../../../../protocol/ids.ts';
-import { gatewayOf } from '../../../../../protocol/ipv4.ts';
 import { formatMessage, type Message, msg } from '../../../../../protocol/messages/message.ts';
 import type { Clock } from '../../../../foundation/lib/clock.ts';
 import type { Controller, Controllers, Result } from '../../../../foundation/lib/controllers/controller.ts';

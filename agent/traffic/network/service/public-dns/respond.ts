@@ -57,7 +57,8 @@ export function respond(
   answerOf: (name: string, type: string) => PublicAnswer,
 ): Buffer | undefined {
   if (bytes.length < HEADER_BYTES || bytes.length > EDNS_BYTES) return undefined;
-  const [queryFlags, question] = [bytes.readUInt16BE(2), readName(bytes)];
+  const queryFlags = bytes.readUInt16BE(2);
+  const question = readName(bytes);
   if ((queryFlags & RESPONSE_FLAG) !== 0 || bytes.readUInt16BE(4) !== 1) return undefined;
   if (question === undefined || question.endOffset + 4 > bytes.length) return undefined;
   const packet = decode(bytes);

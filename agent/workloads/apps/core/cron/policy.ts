@@ -1,8 +1,8 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { isJob } from '../../../../../protocol/run-state.ts';
-import { checkSchedule } from '../../../../../protocol/schedule.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { CronChange, CronPolicy } from '../../../../../protocol/schemas/workloads/cron.ts';
+import { isJob } from '../../../../../protocol/workloads/run-state.ts';
+import { checkSchedule } from '../../../../../protocol/workloads/schedule.ts';
 import { type Refused, refuse, timestamp } from '../../../../foundation/catalog/core/verdict.ts';
 import type { Context } from '../../../../foundation/lib/core/context.ts';
 

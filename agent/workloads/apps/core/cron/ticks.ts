@@ -1,10 +1,10 @@
 import { limits } from '../../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../../protocol/messages/message.ts';
-import { isActive } from '../../../../../protocol/run-state.ts';
-import { nextTick, previousTick } from '../../../../../protocol/schedule.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { CronPolicy } from '../../../../../protocol/schemas/workloads/cron.ts';
 import type { Run } from '../../../../../protocol/schemas/workloads/run.ts';
+import { isActive } from '../../../../../protocol/workloads/run-state.ts';
+import { nextTick, previousTick } from '../../../../../protocol/workloads/schedule.ts';
 import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { outsidePauseOf, resumedAtMs } from '../../../../foundation/hosts/core/outside-pause.ts';
 import type { Context } from '../../../../foundation/lib/core/context.ts';

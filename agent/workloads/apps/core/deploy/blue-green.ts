@@ -11,7 +11,8 @@ export function planBlueGreen(input: PlanInput, from: RolloutOrigin): Plan {
   const { deployment, conditions, pace } = input;
   const { rollout: _rollout, ...settled } = deployment;
   const isNew = (c: PlacedContainer): boolean => isOfDeployed(input, c);
-  const [updatedContainers, old] = [input.containers.filter(isNew), input.containers.filter((c) => !isNew(c))];
+  const updatedContainers = input.containers.filter(isNew);
+  const old = input.containers.filter((c) => !isNew(c));
   const own = new Set(updatedContainers.map(({ id }) => id));
   const next = planDeployment({
     ...input,

@@ -1,10 +1,10 @@
-import { endedOf } from '../../../../../protocol/ended-replicas.ts';
 import { limits } from '../../../../../protocol/limits.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../../../protocol/schemas/foundation/host.ts';
 import type { AppOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
+import { endedOf } from '../../../../../protocol/workloads/ended-replicas.ts';
 import { isReachable, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 import { healthyDeadlineOf } from '../../../placement/core/resolved-spec.ts';
 import { HEALTHY_DEADLINE_MS } from '../../../runtime/core/startup.ts';
@@ -81,7 +81,8 @@ export function observeEnded({
       return [...new Set([...known, ...added])].sort((a, b) => a - b).slice(0, max);
     };
     const known = endedOf(deployment, number);
-    const [finished, failed] = [merge(known.finished, false), merge(known.failed, true)];
+    const finished = merge(known.finished, false);
+    const failed = merge(known.failed, true);
     return finished.length + failed.length === 0 ? [] : { version: number, finished, failed };
   });
 }

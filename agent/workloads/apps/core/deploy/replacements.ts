@@ -1,4 +1,4 @@
-import { isPrimary } from '../../../../../protocol/held-roles.ts';
+import { isPrimary } from '../../../../../protocol/workloads/held-roles.ts';
 import {
   isReachable,
   isSettled,

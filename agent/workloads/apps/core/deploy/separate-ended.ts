@@ -1,5 +1,5 @@
-import { endedOf } from '../../../../../protocol/ended-replicas.ts';
 import type { Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
+import { endedOf } from '../../../../../protocol/workloads/ended-replicas.ts';
 import {
   isGone,
   type MeshConditions,
@@ -19,7 +19,8 @@ export function separateEnded({ deployment, containers, conditions }: Input) {
     const { finished, failed } = endedOf(deployment, version);
     return new Set([...finished, ...failed]);
   };
-  const [ended, endedBefore] = [numbersOf(deployment.version), numbersOf(deployment.rollout?.from.version)];
+  const ended = numbersOf(deployment.version);
+  const endedBefore = numbersOf(deployment.rollout?.from.version);
   const isOver = (c: PlacedContainer) => c.phase === 'completed' || (ended.has(c.replica) && !isGone(c));
   const hasEnded = ({ replica, isOpen }: Slot) => ended.has(replica) || (!isOpen && endedBefore.has(replica));
   /** Returns the containers to remove among those that were taken out. */

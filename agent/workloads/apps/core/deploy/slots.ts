@@ -1,5 +1,5 @@
-import { isPrimary } from '../../../../../protocol/held-roles.ts';
 import type { HostId } from '../../../../../protocol/ids.ts';
+import { isPrimary } from '../../../../../protocol/workloads/held-roles.ts';
 import {
   byKeepPriority,
   isObserved,
@@ -78,7 +78,8 @@ export function arrangeSlots(input: SlotsInput): {
     const { desired, outgoing, others } = classifyContainers(byReplica.get(replica) ?? [], isOpen, input);
     excess.push(...others);
     const isMoving = outgoing !== undefined && input.mustMove(outgoing);
-    const [isPending, isLeaving] = [input.pending.has(replica), leaving.has(replica)];
+    const isPending = input.pending.has(replica);
+    const isLeaving = leaving.has(replica);
     return { replica, isOpen, desired, outgoing, isMoving, isPending, isLeaving };
   });
   return { slots, excess };

@@ -1,7 +1,7 @@
+import { operationName } from '../../../../../protocol/foundation/operation-messages.ts';
 import type { HostId } from '../../../../../protocol/ids.ts';
 import { copyDetail, fromDetail, msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import type { Message } from '../../../../../protocol/messages/template.ts';
-import { operationName } from '../../../../../protocol/operation-messages.ts';
 import type {
   Move,
   MoveOperation,

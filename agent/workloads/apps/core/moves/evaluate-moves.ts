@@ -1,7 +1,7 @@
+import { problemOf } from '../../../../../protocol/foundation/problem.ts';
 import type { ContainerId, HostId } from '../../../../../protocol/ids.ts';
 import { limits } from '../../../../../protocol/limits.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../../protocol/problem.ts';
 import type { ContainerState, Liveness } from '../../../../../protocol/schemas/foundation/host.ts';
 import type { MoveOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { StuckRecord } from '../../../../../protocol/schemas/workloads/move.ts';

@@ -19,7 +19,8 @@ export function outlineRollout(rollout: Rollout, order: readonly number[]): Plan
 
 function describePolicy(rollout: Rollout, order: readonly number[]): Message[] {
   const { batch, from, holdAt, strategy, onFailure } = rollout;
-  const [minHealthy, deadline] = [duration(rollout.minHealthyMs), duration(rollout.healthyDeadlineMs)];
+  const minHealthy = duration(rollout.minHealthyMs);
+  const deadline = duration(rollout.healthyDeadlineMs);
   const isBlueGreen = strategy === 'blue-green';
   const canaries = order.slice(0, holdAt).map((replica) => `#${replica}`);
   const reason = stopFirstReason(rollout);

@@ -1,11 +1,11 @@
-import { PROBATION_MS } from '../../../../../protocol/deploy-history.ts';
+import { problemOf } from '../../../../../protocol/foundation/problem.ts';
 import type { OperationId } from '../../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../../protocol/problem.ts';
 import type { ContainerState } from '../../../../../protocol/schemas/foundation/host.ts';
 import type { AppOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { Probation, RolloutPolicy } from '../../../../../protocol/schemas/workloads/rollout.ts';
+import { PROBATION_MS } from '../../../../../protocol/stacks/deploy-history.ts';
 import { type Rolling, revert, startRollout } from './rollout.ts';
 
 /** How late a steward may learn of such a crash, for example after a failover. It also limits the effect of a wrong clock. */

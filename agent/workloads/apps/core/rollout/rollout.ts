@@ -1,7 +1,6 @@
+import { problemOf } from '../../../../../protocol/foundation/problem.ts';
 import { limits } from '../../../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
-import { problemOf } from '../../../../../protocol/problem.ts';
-import { awaitsSwitch, isHeld, phaseOf } from '../../../../../protocol/rollout-phase.ts';
 import type { Problem } from '../../../../../protocol/schemas/foundation/common.ts';
 import type { Refusal } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
@@ -13,6 +12,7 @@ import type {
   RolloutPolicy,
   RolloutView,
 } from '../../../../../protocol/schemas/workloads/rollout.ts';
+import { awaitsSwitch, isHeld, phaseOf } from '../../../../../protocol/workloads/rollout-phase.ts';
 import { refusalMessage } from '../messages.ts';
 import { resolvePolicy, stopFirstFields, unavailableAllowed } from './policy.ts';
 

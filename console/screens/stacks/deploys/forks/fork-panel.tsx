@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { ForkLimit } from '../../../../../protocol/fork-limits.ts';
+import type { ForkLimit } from '../../../../../protocol/data/fork-limits.ts';
 import type { ForkOrigin } from '../../../../../protocol/schemas/data/fork-origin.ts';
 import { call } from '../../../../api/client.ts';
 import { linkTo } from '../../../../store/link.ts';

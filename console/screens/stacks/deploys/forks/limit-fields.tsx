@@ -1,4 +1,4 @@
-import { FORK_LIMITS, type ForkLimit } from '../../../../../protocol/fork-limits.ts';
+import { FORK_LIMITS, type ForkLimit } from '../../../../../protocol/data/fork-limits.ts';
 import { forkText } from '../../../../text/fork-text.ts';
 import { CheckField } from '../../../../ui/check-field.tsx';
 

@@ -1,6 +1,11 @@
-import { gitChangesOf, gitSettings, hasNewToken, unreadableSettings } from '../../../../../protocol/build-settings.ts';
 import type { GitSettings } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackRequest } from '../../../../../protocol/schemas/stacks/git-stack-requests.ts';
+import {
+  gitChangesOf,
+  gitSettings,
+  hasNewToken,
+  unreadableSettings,
+} from '../../../../../protocol/stacks/build-settings.ts';
 import { lines } from '../../../../format/rules.ts';
 
 /** Returns the values of the form's repository fields. An empty text means the default. */

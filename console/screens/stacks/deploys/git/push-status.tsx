@@ -1,5 +1,5 @@
-import { refName } from '../../../../../protocol/build-summary.ts';
 import type { Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
+import { refName } from '../../../../../protocol/stacks/build-summary.ts';
 import type { Tone } from '../../../../format/tone.ts';
 import { sourceText } from '../../../../text/source-text.ts';
 import { Badge, Status } from '../../../../ui/status.tsx';

@@ -1,6 +1,6 @@
-import { gitSettings } from '../../../../../protocol/build-settings.ts';
-import { DEFAULT_POLL_MS, refName } from '../../../../../protocol/build-summary.ts';
 import type { GitSettings, GitStack } from '../../../../../protocol/schemas/stacks/git-stack.ts';
+import { gitSettings } from '../../../../../protocol/stacks/build-settings.ts';
+import { DEFAULT_POLL_MS, refName } from '../../../../../protocol/stacks/build-summary.ts';
 import { writeDuration } from '../../../../../protocol/units.ts';
 import { call } from '../../../../api/client.ts';
 import { linkTo } from '../../../../store/link.ts';

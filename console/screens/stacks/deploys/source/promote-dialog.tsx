@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
-import { isName } from '../../../../../protocol/names.ts';
+import { isName } from '../../../../../protocol/foundation/names.ts';
 import type { Stack, StackRequest } from '../../../../../protocol/schemas/stacks/stack.ts';
-import { isDeployedFromSource, sourceAppsOf } from '../../../../../protocol/stack-parts.ts';
+import { isDeployedFromSource, sourceAppsOf } from '../../../../../protocol/stacks/stack-parts.ts';
 import { lines } from '../../../../format/rules.ts';
 import { useStacks } from '../../../../store/lists.ts';
 import { sourceText } from '../../../../text/source-text.ts';

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
-import { headAwaitsVariables } from '../../../../../protocol/head-awaits-variables.ts';
 import type { Problem } from '../../../../../protocol/schemas/foundation/common.ts';
 import type { Stack } from '../../../../../protocol/schemas/stacks/stack.ts';
 import type { ComposeSource, StackExport } from '../../../../../protocol/schemas/stacks/stack-source.ts';
+import { headAwaitsVariables } from '../../../../../protocol/stacks/head-awaits-variables.ts';
 import { call } from '../../../../api/client.ts';
 import { editConflict, problemOf } from '../../../../api/problem.ts';
 import { linkTo, parseRoute } from '../../../../store/link.ts';

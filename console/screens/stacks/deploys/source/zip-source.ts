@@ -1,6 +1,6 @@
 import { type Zippable, zipSync } from 'fflate';
-import { exportedFiles } from '../../../../../protocol/exported-files.ts';
 import type { StackExport } from '../../../../../protocol/schemas/stacks/stack-source.ts';
+import { exportedFiles } from '../../../../../protocol/stacks/exported-files.ts';
 
 /** With this system code, the upper 16 bits of a ZIP entry's attributes are its type and mode. */
 const UNIX = 3;

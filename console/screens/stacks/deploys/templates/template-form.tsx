@@ -1,7 +1,7 @@
-import { isName } from '../../../../../protocol/names.ts';
-import { isDnsName } from '../../../../../protocol/route-syntax.ts';
+import { isName } from '../../../../../protocol/foundation/names.ts';
 import type { Template, TemplateSite, TemplateVariable } from '../../../../../protocol/schemas/stacks/template.ts';
 import { mainSitesOf } from '../../../../../protocol/templates/main-sites.ts';
+import { isDnsName } from '../../../../../protocol/traffic/route-syntax.ts';
 import { DraftStore } from '../../../../store/draft-store.ts';
 import { linkTo } from '../../../../store/link.ts';
 import { useOnce } from '../../../../store/resource.ts';

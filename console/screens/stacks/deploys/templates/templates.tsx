@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { databaseEngines, findEngine } from '../../../../../protocol/database-engines.ts';
+import { databaseEngines, findEngine } from '../../../../../protocol/data/database-engines.ts';
 import type { Problem } from '../../../../../protocol/schemas/foundation/common.ts';
 import type { TemplateSummary } from '../../../../../protocol/schemas/stacks/template.ts';
 import { templateLibraries } from '../../../../../protocol/schemas/stacks/template.ts';

@@ -21,7 +21,7 @@ import { manifestRecords, repositoryRecords, tagRecords } from '../../../../../a
 import { appRecords, stackRecords, versionRecords } from '../../../../../agent/workloads/apps/records.ts';
 import type { Digest } from '../../../../../protocol/digest.ts';
 import type { HostId, OperationId } from '../../../../../protocol/ids.ts';
-import { isRepository, REPOSITORY_LENGTH_MAX } from '../../../../../protocol/image-reference.ts';
+import { isRepository, REPOSITORY_LENGTH_MAX } from '../../../../../protocol/images/image-reference.ts';
 import { upstreams } from '../../../../../protocol/schemas/images/upstream.ts';
 import { anna, NOW_MS, stamp } from './records.ts';
 

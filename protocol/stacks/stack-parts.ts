@@ -1,0 +1,13 @@
+import type { Stack } from '../schemas/stacks/stack.ts';
+
+/** Checks whether a stack is deployed from a source, or follows a repository. The apps of any other stack were deployed one by one. */
+export const isDeployedFromSource = ({ operationId, git }: Stack): boolean => (operationId ?? git) !== undefined;
+
+/** Returns the apps that a stack's source has created. */
+export const sourceAppsOf = ({ apps }: Stack): Stack['apps'] => apps.filter(({ isFromSource }) => isFromSource);
+
+/** Returns one word for how a stack's last deploy ended, or for what is happening to the stack instead. */
+export function deployStatusOf({ status, lastDeploy }: Pick<Stack, 'status' | 'lastDeploy'>) {
+  const isSettled = status === 'deployed' || status === 'empty';
+  return isSettled && (lastDeploy === 'failed' || lastDeploy === 'waiting') ? lastDeploy : status;
+}
