@@ -9,6 +9,7 @@ export const quickSet: Readonly<Record<string, readonly string[]>> = {
   property: ['**/*'],
   sim: [
     'foundation/{mesh/partition,hosts/joining,catalog/durability}',
+    'daemon/core',
     'workloads/apps/{deploy,health}',
     'images/registry/image-pulls',
     'storage/volumes/placement',

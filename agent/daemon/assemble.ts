@@ -8,21 +8,14 @@ import { checkResumed } from '../foundation/hosts/core/outside-pause.ts';
 import type { MeshView } from '../foundation/hosts/mesh-view.ts';
 import type { RecoveryService } from '../foundation/hosts/recovery-service.ts';
 import type { ControllerRuntime } from '../foundation/lib/controllers/controller-runtime.ts';
-import { Extensions } from '../foundation/lib/extensions.ts';
+import { Extensions, missingModule } from '../foundation/lib/extensions.ts';
 import type { RegistryBackend } from '../images/registry/registry-backend.ts';
 import type { SshBackend } from '../inspection/ssh/server/ssh-backend.ts';
 import type { PointInTime } from '../storage/volumes/point-in-time.ts';
 import type { CertificatesServices } from '../traffic/certificates/index.ts';
+import { NO_VOLUME_PLACEMENT } from '../workloads/apps/core/deploy/version-volumes.ts';
 import { guardOutside } from './guard-outside.ts';
-import {
-  type Adapters,
-  commandTable,
-  declarations,
-  modules,
-  type Platform,
-  recordKinds,
-  type Upcalls,
-} from './modules.ts';
+import { type Adapters, declaredBy, modules, type Platform, type Upcalls } from './modules.ts';
 import { asWorker } from './worker-modules.ts';
 
 /** The modules of one agent, connected to each other. */
@@ -50,8 +43,37 @@ export interface Services {
   stop(): Promise<void>;
 }
 
-/** Creates all modules in dependency order. Nothing runs until `start` is called. */
-export function assemble(adapters: Adapters): Services {
+type AllServices = ReturnType<typeof modules.create>['services'];
+
+/** Stand-ins for the services that `assemble` itself takes from modules after the core. Like the defaults of extension points, only the simulator uses them. */
+const DEFAULT_SERVICES = {
+  volumeLocations: NO_VOLUME_PLACEMENT,
+  gatewayOfHost: () => undefined,
+  leaveDelayMsOf: () => 0,
+  dependenciesOfApp: () => [],
+  machineRequests: { request: async () => undefined },
+  addableHosts: () => [],
+  ownership: {
+    async acquire(_kind, _name, { actor }) {
+      if (actor.teams?.length) missingModule('tenancy/teams');
+    },
+  },
+} satisfies {
+  [Name in keyof AllServices]?: AllServices[Name] extends (...args: never) => unknown
+    ? AllServices[Name]
+    : Partial<AllServices[Name]>;
+};
+
+/**
+ * Creates the modules in dependency order. Nothing runs until `start` is called.
+ *
+ * @param through the last area or module to create, such as `images`. Only tests set it, to show that earlier modules run without
+ *   later ones. The parts of the result that later modules provide are then undefined.
+ */
+export function assemble(adapters: Adapters, through?: string): Services {
+  const list = through === undefined ? modules : modules.through(through);
+  const { declarations, recordKinds, commandTable } = declaredBy(list);
+  if (adapters.isWorkerHost && !list.folders.includes('fleet/workers')) missingModule('fleet/workers');
   // Each of these lets a module call a later one. To add something to an earlier module, use an extension point instead.
   const upcalls: Upcalls = {
     authorize: (...request) => services.access.authorize(...request),
@@ -69,8 +91,8 @@ export function assemble(adapters: Adapters): Services {
       scopeOf({ catalog: catalogViewOf(services.catalog), hosts: services.view }, hostId).versions,
   };
   const briefPauses = new BriefPauses(adapters.engine, adapters.clock);
-  const extensions = new Extensions();
-  const { services, api, instances } = modules.create(
+  const extensions = new Extensions({ usesDefaults: list !== modules });
+  const created = list.create(
     {
       ...guardOutside(adapters, (): void => checkResumed(catalogViewOf(services.catalog))),
       engine: briefPauses.engine,
@@ -83,6 +105,8 @@ export function assemble(adapters: Adapters): Services {
     },
     adapters.isWorkerHost ? asWorker : undefined,
   );
+  const { api, instances } = created;
+  const services: AllServices = { ...(list !== modules && DEFAULT_SERVICES), ...created.services };
   extensions.connect(
     declarations.map(({ folder, adds }, index) => ({
       folder,
@@ -93,7 +117,7 @@ export function assemble(adapters: Adapters): Services {
 
   return {
     platform: api,
-    registry: services.images.registry,
+    registry: services.images?.registry,
     ssh: services.ssh,
     catalog: services.catalog,
     calls: services.calls,

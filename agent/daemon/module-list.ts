@@ -13,6 +13,10 @@ type Implementing<D> = D extends { readonly adds: infer Declared }
   ? { readonly adds: Implementations<Declared> }
   : unknown;
 
+interface AnyModuleList {
+  through(folder: string): AnyModuleList;
+}
+
 /**
  * Lists modules in order. Each receives the services of all earlier ones, and their APIs as `platform`, so the compiler rejects
  * a module that is added before something it needs. Names of services and API members must be unique across modules.
@@ -27,14 +31,19 @@ export class ModuleList<Base, Services extends object, Api extends object, Decla
     adapt?: Adapt,
   ) => { services: Services; api: Api; instances: readonly ModuleInstance[] };
 
+  /** The list before its last module was added. */
+  readonly #shorter: AnyModuleList | undefined;
+
   private constructor(
     folders: readonly string[],
     declarations: ModuleList<Base, Services, Api, Declaration>['declarations'],
     create: ModuleList<Base, Services, Api, Declaration>['create'],
+    shorter?: AnyModuleList,
   ) {
     this.folders = folders;
     this.declarations = declarations;
     this.create = create;
+    this.#shorter = shorter;
   }
 
   /** Starts a list. `Base` is what all modules can use. */
@@ -42,9 +51,19 @@ export class ModuleList<Base, Services extends object, Api extends object, Decla
     return new ModuleList([], [], (base: Base) => ({ services: base, api: {}, instances: [] }));
   }
 
+  /**
+   * Returns the modules up to and including an area or a module, such as `images` or `workloads/apps`.
+   * The type stays that of the whole list, although the services and APIs of the later modules are undefined.
+   */
+  through(folder: string): this {
+    if (`${this.folders.at(-1)}/`.startsWith(`${folder}/`)) return this;
+    if (this.#shorter === undefined) throw new Error(`there is no area or module "${folder}"`);
+    return this.#shorter.through(folder) as this;
+  }
+
   /** Adds a module that only provides code for later ones. */
   library(folder: string): ModuleList<Base, Services, Api, Declaration> {
-    return new ModuleList([...this.folders, folder], this.declarations, this.create);
+    return new ModuleList([...this.folders, folder], this.declarations, this.create, this);
   }
 
   add<D extends object, S extends object = object, A extends object = object>(
@@ -68,6 +87,7 @@ export class ModuleList<Base, Services extends object, Api extends object, Decla
           instances: [...instances, added],
         };
       },
+      this,
     );
   }
 }

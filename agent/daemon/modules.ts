@@ -236,21 +236,24 @@ interface ModuleDeclaration {
   readonly adds?: Additions;
 }
 
-export const declarations: readonly ModuleDeclaration[] = modules.declarations.map((module: ModuleDeclaration) => {
-  const { resources = [], records = [], commands = [] } = module;
-  return {
-    ...module,
-    records: [...records, ...resources.map((each) => each.records)],
-    commands: [...commands, ...resources.flatMap((each) => each.commands)],
-  };
-});
-export const recordKinds = declarations.flatMap(({ records = [] }) => records);
+/** Collects what the modules of a list declare. */
+export function declaredBy(list: typeof modules) {
+  const declarations: readonly ModuleDeclaration[] = list.declarations.map((module: ModuleDeclaration) => {
+    const { resources = [], records = [], commands = [] } = module;
+    return {
+      ...module,
+      records: [...records, ...resources.map((each) => each.records)],
+      commands: [...commands, ...resources.flatMap((each) => each.commands)],
+    };
+  });
+  const recordKinds = declarations.flatMap(({ records = [] }) => records);
+  const commandDefinitions = declarations.flatMap(({ commands = [] }) => commands);
+  const guards = declarations.flatMap(({ commandGuards = [] }) => commandGuards);
+  return { declarations, recordKinds, commandDefinitions, commandTable: new CommandTable(commandDefinitions, guards) };
+}
+
+export const { declarations, recordKinds, commandDefinitions, commandTable } = declaredBy(modules);
 export const retentionRules = retentionRulesOf(recordKinds);
-export const commandDefinitions = declarations.flatMap(({ commands = [] }) => commands);
-export const commandTable = new CommandTable(
-  commandDefinitions,
-  declarations.flatMap(({ commandGuards = [] }) => commandGuards),
-);
 export const allRoutes = [
   ...declarations.flatMap(({ routes = [] }) => routes),
   ...commandRoutes(commandDefinitions),

@@ -21,6 +21,6 @@ it.each(files)('%s names each point after its module and its export, and some mo
 });
 
 it('extension points load no code of their module', () => {
-  const loaded = files.flatMap(importsOf).flatMap(({ target, isTypeOnly }) => (isTypeOnly ? [] : target));
-  expect([...new Set(loaded)]).toEqual(['agent/foundation/lib/extensions.ts']);
+  const loaded = files.flatMap(importsOf).filter(({ isTypeOnly }) => !isTypeOnly);
+  expect(loaded.filter(({ file, target }) => target.startsWith(`${dirname(file)}/`))).toEqual([]);
 });

@@ -29,7 +29,8 @@ export class ReferentialIntegrity {
     if (nowMs < this.#dueMs) return [];
     this.#dueMs = nowMs + CHECK_REFERENCES_MS;
     const dangling = hosts.flatMap((host) =>
-      (host.agent?.services.platform.danglingReferences() ?? [])
+      // An agent of only the first areas does not have this.
+      (host.agent?.services.platform.danglingReferences?.() ?? [])
         .filter(({ kind }) => kind !== 'image')
         .map(({ app, kind, name }) => `on ${host.name}, ${app} refers to the missing ${kind} ${name}`),
     );

@@ -5,8 +5,7 @@ import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
 import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
-import { containerSecrets } from '../../workloads/runtime/extension-points.ts';
-import { secretUsedOnWorker } from '../../workloads/secrets/extension-points.ts';
+import { linkedVariables, secretUsedOnWorker } from '../../workloads/secrets/extension-points.ts';
 import type { LinksApi } from './api.ts';
 import { linkCommands } from './commands.ts';
 import { checkHasNoLinks, checkNotLinked, checkNotSetByLink } from './core/checks.ts';
@@ -25,7 +24,7 @@ export const linksModule = {
     variablesNotLinked: commandCheck('app.deploy', 'version.create'),
     link: commandHandler('database.link'),
     unlink: commandHandler('database.unlink'),
-    containerSecrets,
+    linkedVariables,
     passwordUsedOnWorker: secretUsedOnWorker,
   },
 };
@@ -54,7 +53,7 @@ export function createLinksModule(base: LinksModuleDeps) {
       await sendToAllHosts(deps, linkRecords.key(command), context);
       return result;
     },
-    containerSecrets: withLinkedVariables(deps, deps.containerSecrets),
+    linkedVariables: (...request) => withLinkedVariables(deps, ...request),
     passwordUsedOnWorker: (hostId, stack, name) => isPasswordUsedOn(deps, hostId, stack, name),
   };
   return { api, adds };

@@ -4,7 +4,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { brokenRuleOf, covers, linksOf, storedLinksOf } from '../../traffic/network/core/database-links.ts';
-import type { ContainerSecrets, VariablesOwner } from '../../workloads/runtime/container-secrets.ts';
+import type { VariablesOwner } from '../../workloads/runtime/container-secrets.ts';
 import { namesOf } from './core/links.ts';
 import type { LinksDeps } from './deps.ts';
 
@@ -40,23 +40,19 @@ export const isPasswordUsedOn = (
     );
 
 /** Adds the connection strings of linked databases to the variables that containers get from secrets. */
-export function withLinkedVariables(deps: LinksDeps, secrets: ContainerSecrets): ContainerSecrets {
-  return {
-    writeFiles: (owner, signal) => secrets.writeFiles(owner, signal),
-    retain: (isWanted) => secrets.retain(isWanted),
-    async variables(owner, signal) {
-      const values = await connectionStringsOf(deps, owner, signal);
-      const filled = Object.entries(owner.spec.env ?? {})
-        .filter(([, text]) => placeholdersIn(text).length > 0)
-        .map(([name, text]) => [name, fillPlaceholders(text, values)] as const);
-      // A file can add options to the variable itself, as in `URL: ${URL}?pool=5`.
-      const isExtended = (name: string) => placeholdersIn(owner.spec.env?.[name] ?? '').includes(name);
-      const linked = [...values].filter(([name]) => !Object.hasOwn(owner.spec.env ?? {}, name) || !isExtended(name));
-      return {
-        ...Object.fromEntries(filled),
-        ...(await secrets.variables(owner, signal)),
-        ...Object.fromEntries(linked),
-      };
-    },
-  };
+export async function withLinkedVariables(
+  deps: LinksDeps,
+  owner: VariablesOwner,
+  readSecrets: () => Promise<Readonly<Record<string, string>>>,
+  signal: AbortSignal,
+): Promise<Record<string, string>> {
+  const { env = {} } = owner.spec;
+  const values = await connectionStringsOf(deps, owner, signal);
+  const filled = Object.entries(env)
+    .filter(([, text]) => placeholdersIn(text).length > 0)
+    .map(([name, text]) => [name, fillPlaceholders(text, values)] as const);
+  // A file can add options to the variable itself, as in `URL: ${URL}?pool=5`.
+  const isExtended = (name: string) => placeholdersIn(env[name] ?? '').includes(name);
+  const linked = [...values].filter(([name]) => !Object.hasOwn(env, name) || !isExtended(name));
+  return { ...Object.fromEntries(filled), ...(await readSecrets()), ...Object.fromEntries(linked) };
 }

@@ -1,6 +1,6 @@
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { Command, CommandKind, CommandOf } from '../../../protocol/schemas/commands.ts';
-import { definePoint } from '../lib/extensions.ts';
+import { definePoint, defineProvider, missingModule } from '../lib/extensions.ts';
 import type { CommandContext, CommandResult } from './api.ts';
 import type { AnyCommand } from './core/command.ts';
 import type { Actor } from './core/permission.ts';
@@ -36,24 +36,31 @@ export const commandHandler = <Kind extends CommandKind>(...keys: readonly Kind[
     isExclusive: true,
   });
 
-export const commandSender = definePoint<
+export const commandSender = defineProvider<
   ((command: AnyCommand, context: CommandContext) => Promise<CommandResult>) | undefined
 >({
   name: 'catalog.commandSender',
   description: 'On a worker, refuses commands instead of sending them to their stewards',
-  isExclusive: true,
+  default: undefined,
 });
 
-export const writeGuard = definePoint<WriteGuard>({
+export const writeGuard = defineProvider<WriteGuard>({
   name: 'catalog.writeGuard',
   description: 'Admits or refuses the writes of all commands, and of guarded changes by controllers',
-  isExclusive: true,
+  // Quotas belong to teams, whose commands and containers other defaults refuse.
+  default: { refusalOf: () => undefined, admit: async () => {} },
 });
 
-export const shareGuard = definePoint<ShareGuard>({
+export const shareGuard = defineProvider<ShareGuard>({
   name: 'catalog.shareGuard',
   description: 'Keeps the commands of each team and user within their share of the catalog',
-  isExclusive: true,
+  default: {
+    refusalOf: () => undefined,
+    async admit({ actor }) {
+      if (actor.teams?.length) missingModule('tenancy/quotas');
+      return { canStoreResponse: true };
+    },
+  },
 });
 
 export const extraWrites = definePoint<(writes: readonly Write[]) => readonly Write[]>({
@@ -61,8 +68,8 @@ export const extraWrites = definePoint<(writes: readonly Write[]) => readonly Wr
   description: 'Adds writes to every batch that this member drafts',
 });
 
-export const canKeepDeleted = definePoint<(copies: readonly Write[]) => boolean>({
+export const canKeepDeleted = defineProvider<(copies: readonly Write[]) => boolean>({
   name: 'catalog.canKeepDeleted',
   description: 'Decides whether the values that a batch deletes are kept',
-  isExclusive: true,
+  default: () => true,
 });

@@ -1,8 +1,8 @@
-import { definePoint } from '../lib/extensions.ts';
+import { defineProvider } from '../lib/extensions.ts';
 import type { EventShares } from './event-recorder.ts';
 
-export const eventShares = definePoint<EventShares>({
+export const eventShares = defineProvider<EventShares>({
   name: 'events.eventShares',
   description: 'Divides the timeline among teams and users',
-  isExclusive: true,
+  default: { teamCount: () => 0, holderOfEvent: () => undefined, hasSurplusEvents: () => false },
 });

@@ -1,3 +1,6 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+
 /**
  * A place where later modules add behaviour to the module that defines it. `T` is the type of one implementation.
  * A point with keys, such as command kinds, is a function that takes the keys and returns this, so `T` can depend on them.
@@ -16,6 +19,26 @@ export interface ExtensionPoint<T> {
 
 /** Defines an extension point. Export it from the module's `extension-points.ts`. */
 export const definePoint = <T>(point: Omit<ExtensionPoint<T>, 'type'>): ExtensionPoint<T> => point;
+
+/** An extension point that exactly one later module fills. */
+export interface ProviderPoint<T> extends ExtensionPoint<T> {
+  /**
+   * Stands in for that module when the simulator runs an agent without it. A real agent never uses it.
+   * It must refuse whatever needs the module, with `missingModule`, and never ignore it.
+   */
+  readonly default: T;
+}
+
+/** Defines an extension point that exactly one later module fills. Read it with `Extensions.one`. */
+export const defineProvider = <T>(point: Omit<ProviderPoint<T>, 'type' | 'isExclusive'>): ProviderPoint<T> => ({
+  ...point,
+  isExclusive: true,
+});
+
+/** Refuses work that needs the module in `folder`, such as `storage/volumes`. @throws ShoalError conflict */
+export function missingModule(folder: string): never {
+  throw new ShoalError('conflict', msg('lib.missing-module', { folder }));
+}
 
 /** The `adds` of a module's declaration: the points that it extends, each under a name of its choice. */
 export type Additions = Readonly<Record<string, ExtensionPoint<unknown>>>;
@@ -41,7 +64,13 @@ const slotOf = (name: string, key: string | undefined): string => (key === undef
 
 /** Holds the implementations of all extension points in one agent. */
 export class Extensions {
+  readonly #usesDefaults: boolean;
   #slots: ReadonlyMap<string, readonly unknown[]> | undefined;
+
+  /** @param usesDefaults whether modules are left out on purpose. Otherwise a point that no module fills is a programmer error */
+  constructor({ usesDefaults = false } = {}) {
+    this.#usesDefaults = usesDefaults;
+  }
 
   /** Takes the implementations of all modules, and asserts that they match the declarations. The daemon calls it once. */
   connect(contributors: readonly Contributor[]): void {
@@ -69,9 +98,10 @@ export class Extensions {
     return (this.#slots.get(slotOf(name, keys?.[0])) ?? []) as readonly T[];
   }
 
-  /** Returns the implementation of an exclusive point that some module must implement. */
-  one<T>(point: ExtensionPoint<T>): T {
+  /** Returns the implementation of a point that one module fills. */
+  one<T>(point: ProviderPoint<T>): T {
     const found = this.all(point);
+    if (found.length === 0 && this.#usesDefaults) return point.default;
     if (found.length !== 1) throw new Error(`${found.length} modules add ${slotOf(point.name, point.keys?.[0])}`);
     return found[0] as T;
   }

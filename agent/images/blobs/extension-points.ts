@@ -1,24 +1,29 @@
 import type { Digest } from '../../../protocol/digest.ts';
-import { definePoint } from '../../foundation/lib/extensions.ts';
+import { definePoint, defineProvider, missingModule } from '../../foundation/lib/extensions.ts';
 import type { BlobBucket, BlobOrigin, BlobReferences, ReplicaRules } from './blob-references.ts';
 import type { ReadRule } from './worker-reads.ts';
 
-export const blobReferences = definePoint<BlobReferences>({
+export const blobReferences = defineProvider<BlobReferences>({
   name: 'blobs.blobReferences',
   description: 'Says which repositories reference which blobs',
-  isExclusive: true,
+  default: { repositories: () => [], blobsIn: () => new Map(), candidatesFor: () => [], isPushed: () => false },
 });
 
-export const blobBucket = definePoint<BlobBucket>({
+export const blobBucket = defineProvider<BlobBucket>({
   name: 'blobs.blobBucket',
   description: 'Stores pushed blobs in object storage',
-  isExclusive: true,
+  default: {
+    canRead: () => false,
+    mayEvict: () => false,
+    confirm: async () => undefined,
+    originOf: () => missingModule('images/registry'),
+  },
 });
 
-export const blobOrigin = definePoint<(repository: string) => BlobOrigin>({
+export const blobOrigin = defineProvider<(repository: string) => BlobOrigin>({
   name: 'blobs.blobOrigin',
   description: 'Says where a blob that no host has is downloaded',
-  isExclusive: true,
+  default: () => missingModule('images/registry'),
 });
 
 /** An implementation is called often, and must return the same map until its contents change. */
@@ -27,10 +32,10 @@ export const keptBlobs = definePoint<() => ReadonlyMap<Digest, number>>({
   description: 'Returns private blobs to keep, with their sizes',
 });
 
-export const replicaRules = definePoint<ReplicaRules>({
+export const replicaRules = defineProvider<ReplicaRules>({
   name: 'blobs.replicaRules',
   description: 'Limits the hosts and the disk space of private blobs',
-  isExclusive: true,
+  default: { barredHostsOf: () => [], budgetedBytes: () => 0, fitsBudget: () => undefined },
 });
 
 /** On a worker, the registry and `PrivateBlobs.open` then get these blobs. */

@@ -2,7 +2,7 @@ import type { Message } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView, Refused } from '../../foundation/catalog/core/verdict.ts';
-import { definePoint } from '../../foundation/lib/extensions.ts';
+import { defineProvider, missingModule } from '../../foundation/lib/extensions.ts';
 import type { ChangeSet, PinnedDocument } from './core/change-set.ts';
 import type { StackStep } from './stack-step.ts';
 
@@ -14,10 +14,10 @@ export interface ForkSteps {
   remove(step: StackStep): Promise<void>;
 }
 
-export const forkSteps = definePoint<ForkSteps>({
+export const forkSteps = defineProvider<ForkSteps>({
   name: 'deploys.forkSteps',
   description: "Performs the steps of a stack's operations that only forks have",
-  isExclusive: true,
+  default: { copyData: () => missingModule('data/forks'), remove: () => missingModule('data/forks') },
 });
 
 /** What deploys and removals need of backups. The later `schedules` module provides it. */
@@ -31,17 +31,22 @@ export interface StackBackups {
   removalNotes(stack: string): Message[];
 }
 
-export const stackBackups = definePoint<StackBackups>({
+export const stackBackups = defineProvider<StackBackups>({
   name: 'deploys.stackBackups',
   description:
     'Backs up a stack before its release commands, and says what a deploy or a removal means for its backups',
-  isExclusive: true,
+  default: {
+    take: async (_step, _changes, need) => (need === 'required' ? missingModule('data/backups') : undefined),
+    takenBy: () => undefined,
+    planNotes: () => [],
+    removalNotes: () => [],
+  },
 });
 
-export const stackBuilds = definePoint<Record<'cancellations' | 'deletions', (stack: string) => Command[]>>({
+export const stackBuilds = defineProvider<Record<'cancellations' | 'deletions', (stack: string) => Command[]>>({
   name: 'deploys.stackBuilds',
   description: "Returns the commands that cancel a removed stack's builds, and those that delete its build definitions",
-  isExclusive: true,
+  default: { cancellations: () => [], deletions: () => [] },
 });
 
 /** Finds what a stack uses outside itself. `actor` decides the team of a stack that does not exist yet. */
@@ -54,8 +59,13 @@ export interface StackNeeds {
   unapproved(drafted: CatalogView, actor: Actor): { warnings: Message[]; question: Refused | undefined };
 }
 
-export const stackNeeds = definePoint<StackNeeds>({
+export const stackNeeds = defineProvider<StackNeeds>({
   name: 'deploys.stackNeeds',
   description: 'Lists the privileges and foreign names that a stack uses, and those that a mesh admin must approve',
-  isExclusive: true,
+  // A source that someone else wrote is refused, because nothing can list what it would gain.
+  default: {
+    ofDocument: () => missingModule('tenancy/teams'),
+    ofStack: () => missingModule('tenancy/teams'),
+    unapproved: () => ({ warnings: [], question: undefined }),
+  },
 });

@@ -1,8 +1,8 @@
-import { definePoint } from '../../foundation/lib/extensions.ts';
+import { defineProvider, missingModule } from '../../foundation/lib/extensions.ts';
 import type { ChallengeDnsZones } from './challenge-dns-zones.ts';
 
-export const challengeDnsZones = definePoint<ChallengeDnsZones>({
+export const challengeDnsZones = defineProvider<ChallengeDnsZones>({
   name: 'certificates.challengeDnsZones',
   description: 'Publishes the DNS records with which ACME validates a name',
-  isExclusive: true,
+  default: { list: () => [], locate: async () => undefined, publish: () => missingModule('traffic/dns') },
 });

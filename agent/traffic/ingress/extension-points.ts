@@ -1,11 +1,11 @@
-import { definePoint } from '../../foundation/lib/extensions.ts';
+import { definePoint, defineProvider } from '../../foundation/lib/extensions.ts';
 import type { Sleeper } from './core/proxy-state.ts';
 
 /** Call `network.wake()` when the result has changed. */
-export const sleepers = definePoint<() => ReadonlyMap<string, Sleeper>>({
+export const sleepers = defineProvider<() => ReadonlyMap<string, Sleeper>>({
   name: 'ingress.sleepers',
   description: 'Tells the proxy which apps sleep, by `stack/app`',
-  isExclusive: true,
+  default: () => new Map(),
 });
 
 /** Call `network.wake()` when the result has changed. */

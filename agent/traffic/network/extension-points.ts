@@ -1,6 +1,6 @@
 import type { NetworkCheck } from '../../../protocol/schemas/traffic/network.ts';
 import type { ExtraAttachment } from '../../foundation/docker/engine.ts';
-import { definePoint } from '../../foundation/lib/extensions.ts';
+import { definePoint, defineProvider } from '../../foundation/lib/extensions.ts';
 import type { ContainerIdentity } from '../../workloads/runtime/core/container.ts';
 import type { PublicDns } from './core/public-dns.ts';
 import type { NetworkExtension } from './network-extension.ts';
@@ -14,10 +14,10 @@ export const networkExtension = definePoint<NetworkExtension>({
  * Call `network.wake()` when the result may have changed. An implementation gets what is served now, also after a restart of the agent,
  * to fill in for hosts that have not reported yet.
  */
-export const publicDnsSource = definePoint<(served: PublicDns | undefined) => PublicDns | undefined>({
+export const publicDnsSource = defineProvider<(served: PublicDns | undefined) => PublicDns | undefined>({
   name: 'network.publicDnsSource',
   description: 'Makes this host a name server while it returns DNS zones',
-  isExclusive: true,
+  default: () => undefined,
 });
 
 /** A check must limit its own duration. */

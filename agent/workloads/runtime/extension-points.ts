@@ -1,5 +1,5 @@
 import type { HostRecord } from '../../../protocol/schemas/foundation/host.ts';
-import { definePoint } from '../../foundation/lib/extensions.ts';
+import { definePoint, defineProvider, missingModule } from '../../foundation/lib/extensions.ts';
 import type { PortKey } from '../placement/core/ports.ts';
 import type { ContainerLogs } from './container-logs.ts';
 import type { ContainerNetwork } from './container-network.ts';
@@ -10,58 +10,99 @@ import type { HostAgentOptions, HostImages } from './options.ts';
 
 type Provided<Name extends keyof HostAgentOptions> = { readonly [Key in Name]-?: NonNullable<HostAgentOptions[Key]> };
 
-export const containerImages = definePoint<HostImages>({
+export const containerImages = defineProvider<HostImages>({
   name: 'runtime.containerImages',
   description: "Makes Docker pull images through the mesh, and reports this host's blobs",
-  isExclusive: true,
+  // Docker pulls each image by itself.
+  default: {
+    engineReference: () => undefined,
+    engineLogin: () => undefined,
+    progressOf: () => undefined,
+    needed: () => undefined,
+    blobs: () => undefined,
+  },
 });
 
-export const containerFiles = definePoint<Provided<'contentOf' | 'copyOf' | 'isCopyChanged'>>({
+export const containerFiles = defineProvider<Provided<'contentOf' | 'copyOf' | 'isCopyChanged'>>({
   name: 'runtime.containerFiles',
   description: "Provides the contents of a container's configuration files, and its copies of writable ones",
-  isExclusive: true,
+  default: {
+    contentOf: () => missingModule('workloads/apps'),
+    copyOf: () => missingModule('workloads/apps'),
+    isCopyChanged: async () => false,
+  },
 });
 
-export const containerSecrets = definePoint<ContainerSecrets>({
+export const containerSecrets = defineProvider<ContainerSecrets>({
   name: 'runtime.containerSecrets',
-  description: 'Gives a container its secrets and linked variables',
-  isExclusive: true,
+  description: 'Gives a container its secrets',
+  default: {
+    writeFiles: async ({ spec }) => (spec.secrets?.length ? missingModule('workloads/secrets') : []),
+    variables: async () => ({}),
+    retain: async () => {},
+  },
 });
 
-export const containerVolumes = definePoint<ContainerVolumes>({
+export const containerVolumes = defineProvider<ContainerVolumes>({
   name: 'runtime.containerVolumes',
   description: "Mounts a container's volumes, and guards its start",
-  isExclusive: true,
+  default: {
+    mounts: async ({ spec }, imagePaths) =>
+      spec.volumes?.length || imagePaths.length ? missingModule('storage/volumes') : [],
+    guardStart: (_container, _engineId, start) => start(),
+    afterRemove: async () => {},
+    hasLocalData: () => false,
+    pluginReport: () => [],
+  },
 });
 
-export const containerNetwork = definePoint<ContainerNetwork | undefined>({
+export const containerNetwork = defineProvider<ContainerNetwork | undefined>({
   name: 'runtime.containerNetwork',
   description: 'Connects a container to the container network, unless that is off on this host',
-  isExclusive: true,
+  // Containers use Docker's own bridge.
+  default: {
+    problem: () => undefined,
+    addressCount: () => undefined,
+    attach: async ({ spec }) => (spec.networks?.length || spec.networkMode ? missingModule('traffic/network') : {}),
+    adopt: () => {},
+    addressesOf: () => ({}),
+    beforeStart: async () => {},
+    guardStart: (_container, start) => start(),
+    afterStart: async () => {},
+    beforeStop: async () => {},
+    release: () => {},
+  },
 });
 
-export const containerLogs = definePoint<ContainerLogs | undefined>({
+export const containerLogs = defineProvider<ContainerLogs | undefined>({
   name: 'runtime.containerLogs',
   description: 'Gives a container `/dev/log`, and reads its log files',
-  isExclusive: true,
+  default: {
+    prepare: async ({ spec }) => (spec.devLog || spec.logFiles?.length ? missingModule('inspection/logs') : []),
+    afterStart: () => {},
+  },
 });
 
-export const containerConfinement = definePoint<NonNullable<HostAgentOptions['confinementOf']>>({
+export const containerConfinement = defineProvider<NonNullable<HostAgentOptions['confinementOf']>>({
   name: 'runtime.containerConfinement',
   description: 'Returns what a host must enforce when it creates a container of a stack',
-  isExclusive: true,
+  // Nothing says what a team is allowed, so its containers are not created.
+  default: ({ team }) =>
+    team === undefined
+      ? { canSteerPrograms: true }
+      : { refusal: { team, needs: ['the module tenancy/teams'] }, canSteerPrograms: false },
 });
 
-export const containerReadiness = definePoint<Provided<'awaitedPorts' | 'isDownForPortChange' | 'isWaking'>>({
+export const containerReadiness = defineProvider<Provided<'awaitedPorts' | 'isDownForPortChange' | 'isWaking'>>({
   name: 'runtime.containerReadiness',
   description: 'Names the ports on which a container must listen before it is ready',
-  isExclusive: true,
+  default: { awaitedPorts: () => [], isDownForPortChange: () => false, isWaking: () => false },
 });
 
-export const adoptedSettings = definePoint<NonNullable<HostAgentOptions['adoptedSettingsOf']>>({
+export const adoptedSettings = defineProvider<NonNullable<HostAgentOptions['adoptedSettingsOf']>>({
   name: 'runtime.adoptedSettings',
   description: 'Returns the labels and variables with which an adopted app stays behind its old proxy',
-  isExclusive: true,
+  default: () => undefined,
 });
 
 export const beforeContainerStart = definePoint<NonNullable<HostAgentOptions['beforeStart']>>({
@@ -84,25 +125,25 @@ export const reservedPorts = definePoint<() => readonly PortKey[]>({
   description: 'Returns host ports that no container may publish',
 });
 
-export const ownHostRule = definePoint<GuardedHostCallsDeps['needsOwnHost']>({
+export const ownHostRule = defineProvider<GuardedHostCallsDeps['needsOwnHost']>({
   name: 'runtime.ownHostRule',
   description: "Keeps a replica on its team's own hosts",
-  isExclusive: true,
+  default: () => false,
 });
 
-export const volumeQuota = definePoint<NonNullable<HostAgentOptions['volumeQuotaBytesOf']>>({
+export const volumeQuota = defineProvider<NonNullable<HostAgentOptions['volumeQuotaBytesOf']>>({
   name: 'runtime.volumeQuota',
   description: "Returns how many bytes a team's volumes may use",
-  isExclusive: true,
+  default: () => undefined,
 });
 
 /** Call `hostRecordChanged` when the result has changed. */
 export const hostReport = <Key extends 'network' | 'paths' | 'witnessed' | 'proxy' | 'alerts'>(
   ...keys: readonly Key[]
 ) =>
-  definePoint<() => HostRecord[Key]>({
+  defineProvider<() => HostRecord[Key] | undefined>({
     name: 'runtime.hostReport',
     description: "Fills one field of this host's record",
     keys,
-    isExclusive: true,
+    default: () => undefined,
   });

@@ -15,12 +15,13 @@ import { specCommands, specOfCommand } from '../apps/core/command-spec.ts';
 import { isListed } from '../apps/core/stopped-stacks.ts';
 import { stackEmptyCheck } from '../apps/extension-points.ts';
 import { appRecords, runRecords, versionRecords } from '../apps/records.ts';
-import type { ContainerSecrets } from '../runtime/container-secrets.ts';
+import { containerSecrets } from '../runtime/extension-points.ts';
 import type { SecretsApi } from './api.ts';
 import { secretCommands } from './commands.ts';
 import { settleDeleted } from './core/deleted-secrets.ts';
 import { listSecrets } from './core/secrets.ts';
 import { checkHasNoSecrets, checkSecretsExist } from './core/usage.ts';
+import { linkedVariables } from './extension-points.ts';
 import { LocalSecrets } from './local-secrets.ts';
 import { secretRecords, secretVersionRecords, stewardKeyOf } from './records.ts';
 import { secretRoutes } from './routes.ts';
@@ -36,6 +37,7 @@ export const secretsModule = {
     secretsExist: commandCheck(...specCommands),
     valueFitsVariables: commandCheck('secret.set'),
     stackHasNoSecrets: stackEmptyCheck,
+    containerSecrets,
   },
 };
 
@@ -57,7 +59,7 @@ export function createSecretsModule(deps: SecretsModuleDeps) {
   const values = new SecretValues(deps);
   defineDeletedSecrets(deps);
 
-  const containerSecrets: ContainerSecrets = new LocalSecrets(values, deps.secretFiles);
+  const local = new LocalSecrets(values, deps.secretFiles);
   const api: SecretsApi = {
     secrets: {
       list: (stack) => listSecrets(catalogView, stack).filter((secret) => isListed(catalogView, stack, secret)),
@@ -70,8 +72,14 @@ export function createSecretsModule(deps: SecretsModuleDeps) {
     secretsExist: (command) => checkSecretsExist(catalogView, command.stack, specOfCommand(command, catalogView)),
     valueFitsVariables: (command) => checkFitsVariables(catalogView, command, (value) => values.decrypt(value)),
     stackHasNoSecrets: (stack) => checkHasNoSecrets(catalogView, stack),
+    containerSecrets: {
+      writeFiles: (owner, signal) => local.writeFiles(owner, signal),
+      variables: (owner, signal) =>
+        deps.extensions.one(linkedVariables)(owner, () => local.variables(owner, signal), signal),
+      retain: (isWanted) => local.retain(isWanted),
+    },
   };
-  return { services: { containerSecrets, secretValues: values }, api, adds };
+  return { services: { secretValues: values }, api, adds };
 }
 
 export type SecretsServices = ReturnType<typeof createSecretsModule>['services'];

@@ -1,10 +1,15 @@
 import { expect, it } from 'vitest';
-import { type Contributor, definePoint, Extensions } from '../../../../agent/foundation/lib/extensions.ts';
+import {
+  type Contributor,
+  definePoint,
+  defineProvider,
+  Extensions,
+} from '../../../../agent/foundation/lib/extensions.ts';
 
 const report = definePoint<string>({ name: 'test.report', description: '' });
 const check = (...keys: string[]) => definePoint<string>({ name: 'test.check', description: '', keys });
 const handler = (...keys: string[]) =>
-  definePoint<string>({ name: 'test.handler', description: '', keys, isExclusive: true });
+  defineProvider<string>({ name: 'test.handler', description: '', keys, default: 'default' });
 
 function connected(...contributors: Contributor[]): Extensions {
   const extensions = new Extensions();
@@ -41,6 +46,12 @@ it('allows one implementation for each key of an exclusive point', () => {
   expect(extensions.one(handler('delete'))).toBe('two');
   expect(() => extensions.one(handler('list'))).toThrow('0 modules add test.handler for list');
   expect(() => connected(adding('one', 'put'), adding('two', 'put'))).toThrow('two adds a second test.handler for put');
+});
+
+it('uses a default only if modules are left out on purpose, and none fills the point', () => {
+  const extensions = new Extensions({ usesDefaults: true });
+  extensions.connect([{ folder: 'one', declared: { handle: handler('put') }, implementations: { handle: 'one' } }]);
+  expect([extensions.one(handler('put')), extensions.one(handler('list'))]).toEqual(['one', 'default']);
 });
 
 it('cannot be read while later modules are still missing', () => {

@@ -61,6 +61,17 @@ export interface VolumePlacement {
   movesOf(drain: MoveOperationRecord): SequentialRecord[];
 }
 
+/** Stands in for the volumes module in an agent that runs without it. Its hosts create no container that has a volume. */
+export const NO_VOLUME_PLACEMENT: VolumePlacement = {
+  ofVersion: () => NO_VOLUMES,
+  pluginsOf: () => [],
+  whyHeldBack: () => undefined,
+  preferenceOf: () => ({ choices: [], mustStopFirst: () => false }),
+  relatedAppsOf: () => [],
+  ofDrain: () => ({ state: 'done' }),
+  movesOf: () => [],
+};
+
 /** The volumes module is created later, so `volumePlacement` is not called before the agent starts. */
 export interface WithVolumePlacement {
   readonly volumePlacement: () => VolumePlacement;
