@@ -100,7 +100,7 @@ export function upgradeDatabase(deps: DatabasesDeps): OperationKind {
             const from = await replacer.serverOf(inner, source);
             const to = await replacer.serverOf(inner, target);
             // A member passes the dump on for a worker.
-            return { from, to, hostId: view.isWorker(to.hostId) ? hostId : to.hostId };
+            return { from, to, hostId: view.taskHostOf(to.hostId, hostId) };
           });
           const { user, databaseName } = replacer.database;
           const copy = { user, databaseName, version: to.version, mode: 'copy' } as const;

@@ -21,7 +21,8 @@ export async function planAdoption(deps: AdoptionDeps, stack: string, request: A
   const { compose, mounts, images, autoPorts, healthyDeadlineMs, acceptedRisks, ...project } = request;
   const { records, clock } = deps;
   const host = deps.platform.hosts().find(({ id }) => id === project.hostId);
-  if (host === undefined || deps.view.isWorker(host.id)) throw new ShoalError('conflict', msg('adoption.needs-member'));
+  if (host === undefined || !deps.view.abilitiesOf(host.id).canRunDataTasks)
+    throw new ShoalError('conflict', msg('adoption.needs-member'));
   const place = { ...project, hostName: host.name };
   const taken = whyNotAdoptable(records, stack, { ...place, volumes: [] });
   if (taken) throw new ShoalError('conflict', taken);

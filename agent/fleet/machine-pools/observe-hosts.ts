@@ -141,7 +141,7 @@ export function spareCheck(deps: PoolDeps): (hostId: HostId) => boolean {
   );
   const hosts = view.hosts().flatMap((host) => {
     const item = hostItem(host, deps.hostId);
-    const size = view.isWorker(host.hostId) ? sizes.get(host.hostId) : item.capacity;
+    const size = view.abilitiesOf(host.hostId).isTrusted ? item.capacity : sizes.get(host.hostId);
     if (size === undefined || host.status !== 'alive') return [];
     const allocatableBytes = Math.min(size.allocatableBytes, item.capacity.allocatableBytes);
     const cpuMilli = Math.min(size.cpuMilli, item.capacity.cpuMilli);

@@ -51,8 +51,9 @@ export async function planReboot(
   const [latest] = runs.sort((a, b) => compareText(b.id, a.id));
   const missed = new Set(latest && missedHosts(latest));
   // Workers come last, so that they cannot hold up members. This host is the last member, because the user may be logged in to it.
-  const rank = ({ hostId, worker }: HostView) =>
-    (worker ? 4 : Number(hostId === deps.hostId)) + (missed.has(hostId) ? 0 : 2);
+  const rank = ({ hostId }: HostView) =>
+    (deps.view.abilitiesOf(hostId).isExpectedOnline ? Number(hostId === deps.hostId) : 4) +
+    (missed.has(hostId) ? 0 : 2);
   const planned = hosts
     .sort((a, b) => rank(a) - rank(b))
     .map(({ hostId, name: hostName }): PlannedHost => {

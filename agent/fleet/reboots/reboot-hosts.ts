@@ -95,7 +95,8 @@ class HostTurn {
     const { input } = this.#op;
     if (input.window && clock.nowMs() >= Date.parse(input.window.closesAt)) throw skipped('window-closed');
     const machine = await this.#ask();
-    if (machine === undefined && !view.isWorker(this.#host.id)) return { waitsFor: msg('reboots.wait-response') };
+    if (machine === undefined && view.abilitiesOf(this.#host.id).isExpectedOnline)
+      return { waitsFor: msg('reboots.wait-response') };
     const why = whySkipped(input, machine);
     if (why !== undefined) throw skipped(why);
     const waitsFor = this.#meshBlocker();
@@ -106,7 +107,7 @@ class HostTurn {
   async #drain(elapsedMs: number): ReturnType<Poll<{ bootId: string; readyIds: string[] }>> {
     const { view } = this.#deps;
     const machine = await this.#ask();
-    if (view.isWorker(this.#host.id) && this.#isDown) throw skipped('offline');
+    if (this.#isDown && !view.abilitiesOf(this.#host.id).isExpectedOnline) throw skipped('offline');
     const waitsFor = this.#drainBlocker(elapsedMs) ?? this.#meshBlocker() ?? this.#replicaBlocker();
     // Until a new steward has the host's record, the host looks empty.
     if (waitsFor !== undefined || machine === undefined || view.recordOf(this.#host.id) === undefined)

@@ -95,9 +95,9 @@ export class HostUpgrader {
   /** Returns the installed release of every member that responds. A worker asks only its uplink. */
   async installedReleases(): Promise<ReadonlyMap<HostId, ReleaseManifest | undefined>> {
     const { view, calls, hostId: self } = this.#deps;
-    const isAsked = (hostId: HostId) =>
-      view.isWorker(self) ? hostId === self || hostId === view.stewardOf('releases') : !view.isWorker(hostId);
-    const hosts = () => view.hosts().filter(({ hostId }) => isAsked(hostId));
+    const isSelfOrUplink = (hostId: HostId) => hostId === self || hostId === view.stewardOf('releases');
+    const hosts = () =>
+      view.abilitiesOf(self).hasCatalog ? view.members() : view.hosts().filter(({ hostId }) => isSelfOrUplink(hostId));
     const { responses } = await queryAllHosts({ hosts }, (hostId) => calls.call(hostId, statusCall, {}));
     return new Map(responses.map(({ hostId, response }) => [hostId, response.installed]));
   }
@@ -169,7 +169,8 @@ export class HostUpgrader {
   async #workerStep({ operationId, release, archives, maySwitch }: WorkerStep): Promise<WorkerProgress> {
     const { installation, view, hostId } = this.#deps;
     const attempt = `${operationId}.0`;
-    if (!view.isWorker(hostId) || (await this.#isSwitching(attempt))) return { state: 'busy' };
+    // A host that the operation waits for is upgraded by its tasks instead.
+    if (view.abilitiesOf(hostId).isExpectedOnline || (await this.#isSwitching(attempt))) return { state: 'busy' };
     if (installation.release?.id === release) return { state: 'done' };
     if (this.#download?.attempt !== attempt) {
       if (this.#download?.progress.state !== 'busy') this.#startDownload(attempt, archives);

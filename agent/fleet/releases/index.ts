@@ -1,5 +1,4 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import type { UpgradedHost } from '../../../protocol/schemas/fleet/release.ts';
 import { releaseKey } from '../../../protocol/schemas/fleet/release.ts';
 import { activeFeatureRecords } from '../../foundation/hosts/records.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
@@ -44,8 +43,7 @@ export function createReleasesModule(deps: Deps) {
       const found = await upgrader.installedReleases();
       // This host is last, so that a bad release does not take away the API that the operator is using.
       const hosts = deps.view
-        .hosts()
-        .filter(({ worker }) => worker === undefined)
+        .members()
         .map(({ hostId, name }) => ({
           hostId,
           hostName: name,
@@ -58,15 +56,7 @@ export function createReleasesModule(deps: Deps) {
         activeFeatures: deps.catalog.list(activeFeatureRecords.prefix()).map(({ value }) => value.feature),
       });
       if ('ok' in plan) throw new ShoalError(plan.code, plan.codedDetail);
-      const { view } = deps;
-      const workers = view
-        .hosts()
-        .filter(({ worker }) => worker !== undefined)
-        .map(
-          ({ hostId: id, name }): UpgradedHost =>
-            view.liveHostIds().includes(id) ? { id, name } : { id, name, skip: 'offline' },
-        );
-      return { kind: 'mesh-upgrade.start', ...plan, workers };
+      return { kind: 'mesh-upgrade.start', ...plan, workers: workers.plan() };
     },
   };
   const workers = new WorkerUpgrades(deps, releases, upgrader);

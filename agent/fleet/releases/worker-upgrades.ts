@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { releaseLimits } from '../../../protocol/schemas/fleet/release.ts';
+import { releaseLimits, type UpgradedHost } from '../../../protocol/schemas/fleet/release.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
@@ -63,6 +63,15 @@ export class WorkerUpgrades {
       reconcile: (hostId) => this.#reconcile(hostId as HostId),
       forget: (hostId) => this.#followed.delete(hostId),
     });
+  }
+
+  /** Lists the workers for the plan of an upgrade, sorted by name. The operation skips those that are offline. */
+  plan(): UpgradedHost[] {
+    const { view } = this.#deps;
+    return view
+      .hosts()
+      .filter(({ hostId }) => view.isWorker(hostId))
+      .map(({ hostId: id, name }) => (view.liveHostIds().includes(id) ? { id, name } : { id, name, skip: 'offline' }));
   }
 
   /** Lets every worker read the archives of the release that it must install. */

@@ -18,7 +18,7 @@ const PROBLEMS_PER_HOST_MAX = 100;
 const PARALLEL_HOSTS = 8;
 
 export interface VerifierDeps {
-  readonly view: Pick<MeshView, 'hosts' | 'nameOf'>;
+  readonly view: Pick<MeshView, 'members' | 'nameOf'>;
   readonly clock: Clock;
   readonly retentionDays: () => number;
   readonly calls: Calls;

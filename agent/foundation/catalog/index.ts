@@ -77,8 +77,7 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
   const replicator = new Replicator({
     calls,
     catalog,
-    // A worker's uplink stores the copies.
-    others: () => (deps.isWorkerHost ? [] : membership().replicationTargets(transport.hostId)),
+    others: () => membership().replicationTargets(transport.hostId),
     log,
   });
   const steward = new Steward({

@@ -2,14 +2,11 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { HostRecord } from '../../../protocol/schemas/foundation/host.ts';
 import type { Reachability } from '../../../protocol/schemas/foundation/reachability.ts';
 import type { Catalog } from '../catalog/catalog.ts';
-import { AdmissionView } from './admission-view.ts';
+import { AdmissionView, type AdmissionViewDeps } from './admission-view.ts';
 import { agentAt, directAddresses, hostsIn, type PublicAddresses, publicAddresses } from './core/host-addresses.ts';
 import { memberRecords, reachabilityRecords } from './records.ts';
 
-export interface AddressViewDeps {
-  readonly catalog: Catalog;
-  /** The member whose view this is. */
-  readonly hostId?: HostId;
+export interface AddressViewDeps extends AdmissionViewDeps {
   readonly tunnelAddressOf?: AddressView['tunnelAddressOf'];
 }
 
@@ -21,7 +18,7 @@ export abstract class AddressView extends AdmissionView {
   readonly #catalog: Catalog;
 
   constructor(deps: AddressViewDeps) {
-    super(deps.catalog);
+    super(deps);
     this.#self = deps.hostId;
     this.tunnelAddressOf = deps.tunnelAddressOf ?? (() => undefined);
     this.#catalog = deps.catalog;
@@ -45,8 +42,9 @@ export abstract class AddressView extends AdmissionView {
     return this.reachabilityOf(hostId).isBehindNat === true;
   }
 
-  /** Returns the IP addresses at which visitors reach a host. Behind NAT, that is its router's. */
+  /** Returns the IP addresses at which visitors reach a host. Behind NAT, that is its router's. A worker has none. */
   publicAddressesOf(hostId: HostId): PublicAddresses {
+    if (!this.abilitiesOf(hostId).isReachedDirectly) return { ipv4: undefined, ipv6: undefined };
     return publicAddresses(this.reachabilityOf(hostId), this.addressesOf(hostId));
   }
 
@@ -95,6 +93,7 @@ export abstract class AddressView extends AdmissionView {
 
   /** A worker chooses the addresses in its record, which could name a loopback or internal service. So no host dials them. */
   #directAddresses(hostId: HostId, own: readonly string[]): readonly string[] {
-    return this.isWorker(hostId) ? [] : directAddresses(this.reachabilityOf(hostId), own, this.#self);
+    if (!this.abilitiesOf(hostId).isReachedDirectly) return [];
+    return directAddresses(this.reachabilityOf(hostId), own, this.#self);
   }
 }

@@ -2,15 +2,26 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { HostIntent } from '../../../protocol/schemas/foundation/host.ts';
 import type { WorkerAssignment } from '../../../protocol/schemas/foundation/worker.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import { type HostAbilities, MEMBER_ABILITIES, WORKER_ABILITIES } from './core/host-abilities.ts';
 import { type AppFilter, appsRunBy } from './core/worker-rules.ts';
 import { assignmentRecords, evictionRecords, hostIntentRecords, memberRecords } from './records.ts';
 
+export interface AdmissionViewDeps {
+  readonly catalog: Catalog;
+  /** The host whose view this is. */
+  readonly hostId?: HostId;
+  readonly isWorkerHost?: boolean | undefined;
+}
+
 /** The part of `MeshView` that reads from the catalog what a host is, and what it is trusted with. */
 export class AdmissionView {
+  /** This host's id if it is a worker. It knows that from its data directory, whatever its view contains. */
+  protected readonly ownWorkerId: HostId | undefined;
   readonly #catalog: Catalog;
 
-  constructor(catalog: Catalog) {
-    this.#catalog = catalog;
+  constructor(deps: AdmissionViewDeps) {
+    this.#catalog = deps.catalog;
+    this.ownWorkerId = deps.isWorkerHost ? deps.hostId : undefined;
   }
 
   isEvicted(hostId: string): boolean {
@@ -22,13 +33,24 @@ export class AdmissionView {
     return this.#catalog.get(memberRecords.key(hostId as HostId)) !== undefined && !this.isEvicted(hostId);
   }
 
-  /** Checks whether a host joined as a worker. It stays true after an eviction. */
+  /** Checks whether a host joined as a worker. It stays true after an eviction. Most code needs {@link abilitiesOf} instead. */
   isWorker(hostId: string): boolean {
+    if (hostId === this.ownWorkerId) return true;
     return this.#catalog.get(memberRecords.key(hostId as HostId))?.value.worker !== undefined;
   }
 
   isMember(hostId: string): boolean {
     return this.isHost(hostId) && !this.isWorker(hostId);
+  }
+
+  /** Returns what a host can do. An eviction does not change it, and an unknown host counts as a member: see {@link isHost}. */
+  abilitiesOf(hostId: string): HostAbilities {
+    return this.isWorker(hostId) ? WORKER_ABILITIES : MEMBER_ABILITIES;
+  }
+
+  /** Returns the host that runs the tasks on a host's data: that host if it can, and otherwise the member `standIn`. */
+  taskHostOf(hostId: HostId, standIn: HostId): HostId {
+    return this.abilitiesOf(hostId).canRunDataTasks ? hostId : standIn;
   }
 
   /** Returns the labels, cordon and drain that operators have set for a host. */

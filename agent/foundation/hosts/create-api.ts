@@ -46,7 +46,7 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
       ...(fault && { fault }),
       ...(api !== undefined && { api }),
       ...(view.isBehindNat(host.hostId) && { isBehindNat: true }),
-      publicAddresses: view.isWorker(host.hostId) ? [] : [ipv4, ipv6].flat(),
+      publicAddresses: [ipv4, ipv6].flat(),
     };
   };
   return {

@@ -16,7 +16,6 @@ interface FeatureGateDeps extends Pick<CatalogServices, 'catalog'>, Pick<EventsS
   readonly name: string;
   readonly view: MeshView;
   readonly recordKinds: readonly AnyRecordKind[];
-  readonly isWorkerHost?: boolean | undefined;
 }
 
 /**
@@ -26,13 +25,15 @@ interface FeatureGateDeps extends Pick<CatalogServices, 'catalog'>, Pick<EventsS
 export class FeatureGate {
   readonly #deps: FeatureGateDeps;
   readonly #kinds: readonly AnyRecordKind[];
+  /** Without the catalog, this host checks nothing. Its uplink checks its writes and commands. */
+  readonly #hasCatalog: boolean;
 
   constructor(deps: FeatureGateDeps) {
     this.#deps = deps;
     this.#kinds = mostSpecificFirst(deps.recordKinds);
-    const { catalog, events, name, hostId } = deps;
-    // The uplink checks a worker's writes and commands.
-    if (deps.isWorkerHost) return;
+    const { catalog, events, view, name, hostId } = deps;
+    this.#hasCatalog = view.abilitiesOf(hostId).hasCatalog;
+    if (!this.#hasCatalog) return;
     // This host may have joined, or been downgraded, on the other side of a partition.
     catalog.onChange((keys) => {
       const message = keys.some(activeFeatureRecords.owns) ? this.#whyTooOld(name, FEATURES) : undefined;
@@ -42,12 +43,12 @@ export class FeatureGate {
 
   /** Checks a command before it is forwarded, because an older steward could not decode it. @throws ShoalError conflict */
   checkCommand(command: Command): void {
-    if (!this.#deps.isWorkerHost) this.#activations(featuresUsed(Command, command));
+    if (this.#hasCatalog) this.#activations(featuresUsed(Command, command));
   }
 
   /** Returns the writes that activate the features that a batch uses. @throws ShoalError conflict if a member lacks one */
   activationsFor(writes: readonly Write[]): readonly Write[] {
-    if (this.#deps.isWorkerHost) return [];
+    if (!this.#hasCatalog) return [];
     const usedBy = ({ key, value }: Write) => featuresUsed(this.#kinds.find((kind) => kind.owns(key))?.schema, value);
     return this.#activations(writes.flatMap(usedBy));
   }

@@ -20,6 +20,7 @@ import { joinReplyCodec, joinRequestCodec } from '../mesh/codec/join.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { Transport } from '../mesh/transport.ts';
 import { isTokenValid } from './core/admission.ts';
+import { abilitiesOf } from './core/host-abilities.ts';
 import type { FeatureGate } from './feature-gate.ts';
 import type { MeshView } from './mesh-view.ts';
 import {
@@ -104,7 +105,7 @@ export class JoinService {
         ...commandTable.eventOf(command, () => this.#deps.view.host(from)?.name ?? request.name),
         actor: request.tokenId,
       });
-    if (member.worker !== undefined)
+    if (!abilitiesOf(member).hasCatalog)
       return joinReplyCodec.encode({ meshId, records: this.#workerRecords(from), meshKey: new Uint8Array() });
     return joinReplyCodec.encode({
       meshId,

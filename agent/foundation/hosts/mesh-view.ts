@@ -55,7 +55,6 @@ export interface HostView {
 export interface MeshViewDeps extends AddressViewDeps {
   readonly liveness: LivenessView;
   readonly clock: Clock;
-  readonly isWorkerHost?: boolean | undefined;
 }
 
 /**
@@ -69,7 +68,6 @@ export class MeshView extends AddressView {
   readonly #liveness: LivenessView;
   readonly #clock: Clock;
   readonly #startedAtMs: number;
-  readonly #ownWorkerId: HostId | undefined;
   readonly #records = new Map<HostId, HostRecord>();
   /** Each host's containers, indexed by `stack/app` so that an app's controller does not scan all containers. */
   readonly #byApp = new Map<HostId, ReadonlyMap<string, readonly ContainerState[]>>();
@@ -91,7 +89,6 @@ export class MeshView extends AddressView {
     this.#catalog = deps.catalog;
     this.#liveness = deps.liveness;
     this.#clock = deps.clock;
-    this.#ownWorkerId = deps.isWorkerHost ? deps.hostId : undefined;
     this.#startedAtMs = deps.clock.monotonicMs();
     this.#statuses = new EffectiveStatuses(deps);
     deps.catalog.onChange((changed) => this.#onCatalogChanged(changed));
@@ -191,7 +188,7 @@ export class MeshView extends AddressView {
 
   /** Returns the steward of a key, chosen among {@link aliveIds}. On a worker, it is the first uplink. */
   stewardOf(key: string): HostId | undefined {
-    if (this.#ownWorkerId !== undefined) return this.uplinksOf(this.#ownWorkerId)[0];
+    if (this.ownWorkerId !== undefined) return this.uplinksOf(this.ownWorkerId)[0];
     const cached = this.#stewards.get(key);
     if (cached !== undefined) return cached;
     if (this.#stewards.size >= STEWARD_CACHE_MAX) this.#stewards.clear();
@@ -235,6 +232,8 @@ export class MeshView extends AddressView {
 
   /** Returns the other live members. Other zones come first, so that a second copy survives the loss of a zone. Suspects come last. */
   replicationTargets(self: HostId): readonly HostId[] {
+    // A worker's uplink stores the copies.
+    if (!this.abilitiesOf(self).hasCatalog) return [];
     const ownZone = this.host(self)?.labels.zone;
     const penalty = (hostId: HostId): number => {
       const host = this.host(hostId);
@@ -255,7 +254,7 @@ export class MeshView extends AddressView {
       isolated: this.#liveness.isIsolated(),
       // Hosts that have shut down only break a tie, because they may boot on the other side of a partition.
       majority:
-        this.#ownWorkerId === undefined
+        this.ownWorkerId === undefined
           ? surplus > 0 || (surplus === 0 && !members.some(isDead))
           : !this.#liveness.isIsolated(),
       unseenMs: members.some(isUnseen) ? this.#clock.monotonicMs() - this.#startedAtMs : undefined,

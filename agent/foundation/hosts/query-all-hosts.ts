@@ -18,8 +18,8 @@ export const hostsThatRan = (view: Pick<MeshView, 'hosts' | 'hasRun'>, app: AppF
 });
 
 /** Limits a query to the full members. */
-export const membersOf = (view: Pick<MeshView, 'hosts'>): Pick<MeshView, 'hosts'> => ({
-  hosts: () => view.hosts().filter(({ worker }) => worker === undefined),
+export const membersOf = (view: Pick<MeshView, 'members'>): Pick<MeshView, 'hosts'> => ({
+  hosts: () => view.members(),
 });
 
 /** Queries all hosts in parallel. Hosts that are down or whose query fails are listed in `missing`. */

@@ -21,7 +21,8 @@ export class Readiness {
   now(): ReadinessStatus {
     const { hostId, view, mesh } = this.#deps;
     if (view.isEvicted(hostId)) return { ready: false, reason: msg('hosts.not-ready-evicted') };
-    if (view.isWorker(hostId) && mesh.isIsolated()) return { ready: false, reason: msg('uplink.cut-off') };
+    const needsUplink = !view.abilitiesOf(hostId).hasCatalog;
+    if (needsUplink && mesh.isIsolated()) return { ready: false, reason: msg('uplink.cut-off') };
     if (!mesh.hasCaughtUpOnce()) return { ready: false, reason: msg('hosts.not-ready-syncing') };
     if (mesh.isDiskFailing()) return { ready: false, reason: msg('hosts.not-ready-disk') };
     if (view.recordOf(hostId)?.engine.state !== 'ready') return { ready: false, reason: msg('hosts.not-ready-engine') };

@@ -63,7 +63,7 @@ export class WorkerRecords {
   }
 
   #isFiltered(hostId: HostId): boolean {
-    return this.#view.isWorker(hostId) && !this.#view.isWorker(this.#self);
+    return !this.#view.abilitiesOf(hostId).isTrusted && this.#view.abilitiesOf(this.#self).hasCatalog;
   }
 
   #factsOf(hostId: HostId): WorkerFacts {

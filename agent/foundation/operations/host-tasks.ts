@@ -144,7 +144,8 @@ export class HostTasks {
       let job = this.#jobs.get(request.key);
       if (job === undefined) {
         // A member that was away may not know yet that the operation has ended.
-        if (this.#stopped.signal.aborted || !(isReady() || view.isWorker(calls.hostId))) throw notReady();
+        const isBehind = view.abilitiesOf(calls.hostId).hasCatalog && !isReady();
+        if (this.#stopped.signal.aborted || isBehind) throw notReady();
         this.#claim ??= `${clock.nowMs()}-${clock.random()}`;
         if (task.isOnce && request.claim !== this.#claim) return { state: 'unclaimed' as const, claim: this.#claim };
         job = this.#start(task, request, (context) => handle(request.input, context));

@@ -32,7 +32,7 @@ export interface BlobPeersDeps {
     | 'aliveIds'
     | 'memberIds'
     | 'isEvicted'
-    | 'isWorker'
+    | 'abilitiesOf'
     | 'stewardOf'
     | 'isRelayed'
     | 'host'
@@ -63,8 +63,9 @@ export class BlobPeers {
     this.#trackers = new MemoCache(() => deps.clock.monotonicMs(), CACHED_MAX);
   }
 
-  isWorker(): boolean {
-    return this.#deps.view.isWorker(this.hostId);
+  /** Checks whether this host exchanges blobs with peers and upstreams. Otherwise it gets them all from {@link uplink}. */
+  canShare(): boolean {
+    return this.#deps.view.abilitiesOf(this.hostId).canShareBlobs;
   }
 
   /** On a worker, returns the member that provides its blobs. @throws ShoalError not-ready while it is cut off */
@@ -76,11 +77,11 @@ export class BlobPeers {
 
   /** Returns the hosts that may exchange pieces with this one. */
   members(): readonly HostId[] {
-    return this.isWorker() ? this.#alone : this.#deps.view.memberIds();
+    return this.canShare() ? this.#deps.view.memberIds() : this.#alone;
   }
 
   alive(): readonly HostId[] {
-    return this.isWorker() ? this.#alone : this.#deps.view.aliveIds();
+    return this.canShare() ? this.#deps.view.aliveIds() : this.#alone;
   }
 
   isAlive(hostId: HostId): boolean {
@@ -135,7 +136,7 @@ export class BlobPeers {
   /** Whether a host is a member or an evicted member. It may be dead. */
   wasAdmitted(hostId: HostId): boolean {
     const { view } = this.#deps;
-    return view.memberIds().includes(hostId) || (view.isEvicted(hostId) && !view.isWorker(hostId));
+    return view.memberIds().includes(hostId) || (view.isEvicted(hostId) && view.abilitiesOf(hostId).canShareBlobs);
   }
 
   /** Returns the hosts that should store the replicas of a pushed blob. */

@@ -146,7 +146,7 @@ function followMembers(
     membersChanged();
   });
   hostChanges.liveness.on((hostId, status, previous) => {
-    if (view.isWorker(hostId)) return;
+    if (!view.abilitiesOf(hostId).canShareBlobs) return;
     if (status === 'dead' || status === 'left') for (const each of transfers) each.gone(hostId);
     if (status === 'alive') {
       const before = incarnations.get(hostId);

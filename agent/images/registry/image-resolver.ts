@@ -12,7 +12,6 @@ import type { ManifestRecord } from '../../../protocol/schemas/images/image.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
-import { membersOf } from '../../foundation/hosts/query-all-hosts.ts';
 import type { ImageUser, ResolvedImage } from '../../workloads/apps/api.ts';
 import {
   actingIn,
@@ -34,7 +33,7 @@ export interface ImageResolverDeps {
   readonly images: ImageMetadata;
   readonly records: Pick<CatalogView, 'get'>;
   readonly upstreams: Pick<UpstreamImages, 'resolve' | 'resolvePushed'>;
-  readonly view: Pick<MeshView, 'hosts'>;
+  readonly view: Pick<MeshView, 'members'>;
   readonly platformsOf: (record: ManifestRecord, signal: AbortSignal) => Promise<string[]>;
   /** The addresses that users may write for this mesh's registry, such as `127.0.0.1:5000`. */
   readonly ownHosts: readonly string[];
@@ -163,7 +162,7 @@ export class ImageResolver {
 
   /** What a worker says that it has, or lacks, must not change which image a name stands for. */
   #members() {
-    return membersOf(this.#deps.view).hosts();
+    return this.#deps.view.members();
   }
 }
 

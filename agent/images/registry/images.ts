@@ -128,8 +128,7 @@ export class Images implements HostImages {
       images,
       records,
       upstreams,
-      // What a worker says about its engine must not decide which image a name means.
-      view: { hosts: () => view.hosts().filter(({ worker }) => worker === undefined) },
+      view,
       ownHosts,
       platformsOf: (record, signal) => this.registry.platformsOf(record, signal),
       isOnOwnEngine: (reference, signal) => this.#isOnOwnEngine(reference, signal),

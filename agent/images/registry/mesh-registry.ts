@@ -67,7 +67,7 @@ export interface MeshRegistryDeps {
   readonly log: Log;
   readonly images: ImageMetadata;
   readonly upstreams: UpstreamImages;
-  readonly peers: Pick<BlobPeers, 'isWorker'>;
+  readonly peers: Pick<BlobPeers, 'canShare'>;
   readonly workerPulls: Pick<WorkerPulls, 'fetchRecord'>;
   readonly localIndex: LocalBlobIndex;
   readonly swarm: Pick<Swarm, 'download'>;
@@ -226,7 +226,7 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async upstreamList(repository: string, path: ListPath, query: string, signal: AbortSignal): Promise<UpstreamList> {
-    if (this.#deps.peers.isWorker())
+    if (!this.#deps.peers.canShare())
       throw new ShoalError('not-found', msg('images.repository-not-found', { repository }));
     return this.#deps.upstreams.list(repository, path, query, signal);
   }
@@ -349,7 +349,7 @@ export class MeshRegistry implements RegistryBackend {
 
   async #record(repository: string, reference: string, signal: AbortSignal): Promise<ManifestRecord | undefined> {
     const { upstreams, peers, workerPulls } = this.#deps;
-    if (peers.isWorker()) return workerPulls.fetchRecord(repository, reference, signal);
+    if (!peers.canShare()) return workerPulls.fetchRecord(repository, reference, signal);
     if (upstreamOf(repository) === undefined) return upstreams.resolvePushed(repository, reference, signal);
     return (await upstreams.resolve(repository, reference, signal))?.record;
   }
@@ -358,7 +358,7 @@ export class MeshRegistry implements RegistryBackend {
   async #downloadManifest({ repository, digest, sizeBytes, pushedTo: holder }: ManifestRecord, signal: AbortSignal) {
     const { localIndex, swarm, upstreams, clock } = this.#deps;
     if (localIndex.sizeOf(digest) !== undefined) return;
-    if (upstreamOf(repository) === undefined || this.#deps.peers.isWorker())
+    if (upstreamOf(repository) === undefined || !this.#deps.peers.canShare())
       return swarm.download({ repository, digest, sizeBytes, holder }, signal).done;
     const timeout = new AbortController();
     const cancel = clock.after(MANIFEST_TIMEOUT_MS, () =>

@@ -76,7 +76,7 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
     watches: [watchRecords(deps.catalog, [appRecords], (key) => (deps.catalog.record(key)?.value ? [] : 'all'))],
     requires: ['synced'],
     // An app leaves a worker's view with its last replica. Its files then go when room is needed.
-    reconcile: () => (deps.view.isWorker(deps.hostId) ? undefined : store.removeDeleted()),
+    reconcile: () => (deps.view.abilitiesOf(deps.hostId).hasCatalog ? store.removeDeleted() : undefined),
   });
   const reads = new Limiter(READS_MAX, WAITING_READS_MAX);
   const inTurn: MeshUsageDeps['inTurn'] = (appUid, read) => reads.run(read, appUid && teamOf(appUid));

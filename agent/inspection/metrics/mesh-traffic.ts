@@ -42,7 +42,7 @@ export interface MeshTrafficDeps {
   readonly store: Pick<HistoryStore, 'read' | 'routesOf'>;
   /** Runs a read of an app's files when it is its team's turn. */
   readonly inTurn: <T>(appUid: string | undefined, read: () => Promise<T>) => Promise<T>;
-  readonly view: Pick<MeshView, 'hosts' | 'hasRun'>;
+  readonly view: Pick<MeshView, 'hosts' | 'members' | 'hasRun'>;
   readonly clock: Clock;
 }
 

@@ -29,7 +29,7 @@ export function revocationChecks(calls: Calls, view: MeshView, isRevoked: IsRevo
   const revoked = new Set<string>();
   const asking = new Set<string>();
   return (holder, stack) => {
-    if (!view.isWorker(calls.hostId)) return isRevoked(holder, stack);
+    if (view.abilitiesOf(calls.hostId).hasCatalog) return isRevoked(holder, stack);
     const key = JSON.stringify([holder.id, holder.revision, stack]);
     const [uplink] = view.uplinksOf(calls.hostId);
     if (uplink !== undefined && !asking.has(key)) {

@@ -3,8 +3,9 @@ import type { ContainerId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { ContainerIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { routeLimits } from '../../../protocol/schemas/traffic/route.ts';
+import { abilitiesOf } from '../../foundation/hosts/core/host-abilities.ts';
 import type { PlacedContainer } from '../../foundation/hosts/core/placed-container.ts';
-import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import type { HostView, MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineCall, QUERY_MS } from '../../foundation/mesh/define-call.ts';
 import type { MeasureInput, Usage } from './core/measure.ts';
@@ -56,23 +57,24 @@ export function createLoadCollector({ calls, view, localUsage, localRequestRates
     };
   });
 
+  const hasProxy = (host: HostView) => abilitiesOf(host).canServeIngress;
+
   return async (containers, apps) => {
     const byHost = Map.groupBy(containers, ({ hostId }) => hostId);
     // A dead host counts as missing, because its proxy may keep serving requests while its agent is down.
     const hosts = view
       .hosts()
-      .filter(
-        ({ hostId, status, worker }) => status !== 'left' && ((apps.length > 0 && !worker) || byHost.has(hostId)),
-      );
-    const memberCount = hosts.filter(({ worker }) => !worker).length;
+      .filter((host) => host.status !== 'left' && ((apps.length > 0 && hasProxy(host)) || byHost.has(host.hostId)));
+    const memberCount = hosts.filter(hasProxy).length;
     const responses = await Promise.all(
-      hosts.map(async ({ hostId, status, worker }) => {
+      hosts.map(async (host) => {
+        const { hostId, status } = host;
         const request = {
           containers: (byHost.get(hostId) ?? []).map(({ id }) => id),
-          apps: worker ? [] : apps.slice(0, perApp.maxItems),
+          apps: hasProxy(host) ? apps.slice(0, perApp.maxItems) : [],
         };
         const load = status === 'dead' ? undefined : await calls.tryCall(hostId, loadCall, request);
-        return worker && load
+        return load && !abilitiesOf(host).isTrusted
           ? { usage: load.usage.filter(({ id }) => request.containers.includes(id)), traffic: [] }
           : load;
       }),

@@ -87,7 +87,7 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
   }
   const { hostId, containerId: claimId, reservationId } = outcome;
   const attempt = { claimId, hostId, hostName: view.nameOf(hostId), startedAt: timestamp({ nowMs: clock.nowMs() }) };
-  const coordinator = view.isWorker(hostId) && { coordinatorId: deps.hostId };
+  const coordinator = !view.abilitiesOf(hostId).canRunDataTasks && { coordinatorId: deps.hostId };
   return { ok: true, reservationId, limits, attempt: { ...attempt, ...coordinator } };
 }
 

@@ -46,8 +46,8 @@ export function createSleepModule(deps: SleepModuleDeps) {
     const table = routeTable();
     const isOnAll = httpRoutesOf(unit, table).some(({ internal }) => internal);
     const hosts = view
-      .hosts()
-      .filter(({ hostId, status }) => status !== 'left' && !view.isWorker(hostId))
+      .members()
+      .filter(({ status }) => status !== 'left')
       .filter(({ labels }) => isOnAll || isIngressHost(table.settings, labels));
     return Promise.all(
       hosts.map(async ({ hostId, name: host, status }) => ({

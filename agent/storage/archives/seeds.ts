@@ -60,7 +60,7 @@ export interface SeedsDeps
   readonly archiveReader: ArchiveReader;
   readonly clock: Clock;
   readonly calls: Calls;
-  readonly view: Pick<MeshView, 'isWorker'>;
+  readonly view: Pick<MeshView, 'taskHostOf'>;
 }
 
 /** Copies the changes in a stack's directory to its volume. Each version of the directory is a seed. */
@@ -118,14 +118,14 @@ export class Seeds {
   /** Asks the volume's host what an update would do, and returns the first names of each kind. */
   async compare(hostId: HostId, request: Request, signal: AbortSignal): Promise<Comparison> {
     const { calls, view } = this.#deps;
-    return calls.call(view.isWorker(hostId) ? calls.hostId : hostId, compareCall, request, { signal });
+    return calls.call(view.taskHostOf(hostId, calls.hostId), compareCall, request, { signal });
   }
 
   async #compareHere({ stack, volume, listing, seedId }: Request, signal: AbortSignal): Promise<Comparison> {
     const { catalog, calls, view, dataHosts } = this.#deps;
     const records = catalogViewOf(catalog);
     const copy = currentCopy(records, stack, volume);
-    if (copy === undefined || (copy.hostId !== calls.hostId && !view.isWorker(copy.hostId)))
+    if (copy === undefined || view.taskHostOf(copy.hostId, calls.hostId) !== calls.hostId)
       throw new ShoalError('conflict', msg('volumes.not-here', { volume: `${stack}/${volume}` }));
     const base = await this.#entriesOf(stack, seedsOf(records, stack, volume)[0]?.id, signal);
     const next = seedId

@@ -65,7 +65,7 @@ async function measure(deps: DisksModuleDeps): Promise<HostDisks> {
   const { hasOwnBuildCache, ...imageFacts } = engineCleaner.facts(scan.engine?.containers ?? []);
   const items = diskItemsOf(scan, {
     hostName: view.nameOf(hostId),
-    isWorker: view.isWorker(hostId),
+    canCollect: view.abilitiesOf(hostId).canShareBlobs,
     records,
     // A machine that has joined again may still have the copies of its earlier identity.
     copies: records

@@ -42,9 +42,9 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
   const receiver = new StandbyReceiver(context);
   const leases = new Leases(context);
   new StandbySender(context, receiver);
-  const witness = context.isWorkerHost ? undefined : new Witness(context);
-  if (witness === undefined) serveTransfers(context, deps.forStandbys.stepServer);
-  else new AutoFailover(context, receiver, witness);
+  serveTransfers(context, deps.forStandbys.stepServer);
+  const witness = context.abilities.hasCatalog ? new Witness(context) : undefined;
+  if (witness !== undefined) new AutoFailover(context, receiver, witness);
 
   const describe = (set: StandbySet, name: string): StandbyStatus => {
     const ageMsOf = (takenAt: string) => elapsedMs(clock, takenAt);

@@ -10,11 +10,10 @@ import { currentCopy } from '../volumes/core/copies.ts';
 import { baseName } from '../volumes/core/mounts.ts';
 import { mayHold } from '../volumes/core/worker-volumes.ts';
 import { volumeRecords } from '../volumes/records.ts';
-import { StepClient } from '../volumes/workers/step-client.ts';
 import type { StandbysContext } from './context.ts';
 import { keyOf, type StandbySet, standbyOf } from './core/sets.ts';
 import type { StandbyReceiver } from './standby-receiver.ts';
-import { transferInstant, transferStep } from './transfer-instant.ts';
+import { transferInstant } from './transfer-instant.ts';
 
 const UPDATES_MAX = 8;
 const RETRY_MS = 10_000;
@@ -117,20 +116,18 @@ export class StandbySender {
     }
     const { hostId, unfit } = await this.#chooseHost(set, progress, signal);
     const subject = { stack: set.stack, volumes: [...set.names] };
+    const receiver = performerOf(hostId);
     const request = {
       stack: set.stack,
       volumes,
       needsNewTickets: progress.needsNewTickets,
-      ...(view.isWorker(hostId) && { worker: hostId }),
+      ...(receiver !== hostId && { worker: hostId }),
     };
-    const receiver = performerOf(hostId);
     try {
       const { updateId, tickets } = await this.#receiver.begin(receiver, subject, request, signal);
       progress.needsNewTickets = false;
       const transfer = { sources: [...set.sources], to: hostId, tickets };
-      const { offsetMs, pausedMs, isFenced } = await (view.isWorker(set.hostId)
-        ? new StepClient(this.#context, set.hostId).run(transferStep, transfer, signal)
-        : transferInstant(this.#context, transfer, signal));
+      const { offsetMs, pausedMs, isFenced } = await transferInstant(this.#context, set.hostId, transfer, signal);
       const update = { updateId, offsetMs, pausedMs, isFenced: isFenced && set.isAutomatic };
       const { imageProblem } = await this.#receiver.commit(receiver, subject, { ...request, ...update }, signal);
       const reason = unfit ?? (imageProblem && fromDetail(imageProblem));
@@ -187,7 +184,7 @@ export class StandbySender {
       );
     const penalty = (hostId: HostId) =>
       16 * Number((progress.avoidedUntilMs.get(hostId) ?? 0) > clock.monotonicMs()) +
-      8 * Number(view.isWorker(hostId)) +
+      8 * Number(!view.abilitiesOf(hostId).isTrusted) +
       4 * Number(zoneOf(hostId) === zoneOf(own)) +
       2 * Number(siblings.includes(hostId)) +
       Number(hostId !== existing);

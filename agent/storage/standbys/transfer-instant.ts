@@ -1,11 +1,12 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { HostIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import type { StagedTransfer } from '../volumes/volume-files.ts';
 import { receiverOf } from '../volumes/workers/relayed-transfers.ts';
 import { awaitCurrent } from '../volumes/workers/serve-steps.ts';
-import { defineStep } from '../volumes/workers/step-client.ts';
+import { defineStep, StepClient } from '../volumes/workers/step-client.ts';
 import type { StepServer } from '../volumes/workers/step-server.ts';
 import { Copies, DurationMs } from '../volumes/workers/steps.ts';
 import type { StandbysContext } from './context.ts';
@@ -18,18 +19,29 @@ const Request = Type.Object({ sources: Copies, to: HostIdSchema, tickets: Type.A
 /** `offsetMs` is the time from the start of the transfer to the instant that was copied. */
 const Sent = Type.Object({ offsetMs: DurationMs, pausedMs: DurationMs, isFenced: Type.Boolean() });
 
-/** Makes a worker run `transferInstant`. */
-export const transferStep = defineStep('standby', Request, Sent, { isLong: true });
+const transferStep = defineStep('standby', Request, Sent, { isLong: true });
 
+/** Sends one instant of a set's volumes to its standby. `hostId` has the volumes: it is this host, or a worker that it acts for. */
+export function transferInstant(
+  context: StandbysContext,
+  hostId: HostId,
+  request: Type.Static<typeof Request>,
+  signal: AbortSignal,
+): Promise<Type.Static<typeof Sent>> {
+  if (hostId === context.hostId) return transferFromHere(context, request, signal);
+  return new StepClient(context, hostId).run(transferStep, request, signal);
+}
+
+/** Lets members start transfers on this host, if it serves steps. */
 export function serveTransfers(context: StandbysContext, server: StepServer | undefined): void {
   server?.serve(transferStep, async (request, { signal }) => {
     await awaitCurrent(context, context.copies, request.sources, signal);
-    return transferInstant(context, request, signal);
+    return transferFromHere(context, request, signal);
   });
 }
 
 /** Sends while the app runs, stages the remaining changes of one instant on this host, and sends those after the pause. */
-export async function transferInstant(
+async function transferFromHere(
   context: StandbysContext,
   { sources, to, tickets }: Type.Static<typeof Request>,
   signal: AbortSignal,

@@ -30,23 +30,27 @@ export const POLL = { requeueAfterMs: 3_000 };
 
 /** Adds the helpers that all services of this module use. `stopped` aborts when the agent stops. */
 export function createContext(deps: VolumesModuleDeps, stopped: AbortSignal) {
-  const { catalog, view, clock, hostChanges, hostId: own, isWorkerHost } = deps;
+  const { catalog, view, clock, hostChanges, hostId: own } = deps;
+  const abilities = view.abilitiesOf(own);
   const records = catalogViewOf(catalog);
   const byDrain = new RecordIndex(catalog, operationRecords.prefix(), (op) =>
     volumeMove.is(op) && op.input.drainId ? [op.input.drainId] : [],
   );
   /** Returns the member that performs the operations on a host's volumes: the host itself, or the steward of a worker. */
   const performerOf = (hostId: HostId): HostId =>
-    view.isWorker(hostId) ? (view.stewardOf(memberRecords.key(hostId)) ?? own) : hostId;
+    view.abilitiesOf(hostId).canRunDataTasks ? hostId : (view.stewardOf(memberRecords.key(hostId)) ?? own);
   const hasWorkers = () => view.hostIds().length > view.memberIds().length;
   const ifWorkers = () => (hasWorkers() ? 'all' : []);
   return {
     ...deps,
     records,
     stopped,
+    /** What this host can do. */
+    abilities,
     hasWorkers,
     performerOf,
-    performsFor: (hostId: HostId | undefined) => !isWorkerHost && hostId !== undefined && performerOf(hostId) === own,
+    performsFor: (hostId: HostId | undefined) =>
+      abilities.canRunDataTasks && hostId !== undefined && performerOf(hostId) === own,
     /** They affect all keys whenever a worker may have got another performer. */
     performerWatches: [watch(hostChanges.liveness, ifWorkers), watch(hostChanges.members, ifWorkers)],
     /** Stores what this host decides about its own copies. That must also work while it is cut off. */

@@ -61,7 +61,7 @@ export function localDataHost(context: VolumesContext, localCopies: LocalCopies,
     // The agent that holds the containers also decides on the switch.
     async confirmHandover() {},
     receive: (dockerName, sizeBytes, from, signal) =>
-      volumeFiles.receive(dockerName, sizeBytes, signal, { isSpaceGuarded: view.isWorker(from) }),
+      volumeFiles.receive(dockerName, sizeBytes, signal, { isSpaceGuarded: !view.abilitiesOf(from).isTrusted }),
     send: (dockerName, to, options, signal) =>
       volumeFiles.send(dockerName, { ...options, ...receiverOf(context, to, options.ticket) }, signal),
     readHere: ({ dockerName }, read) => read(dockerName),

@@ -107,7 +107,8 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const stopped = new AbortController();
   const context = createContext(deps, stopped.signal);
   const { records, stateOf } = context;
-  const copyRecorder = deps.isWorkerHost ? createWorkerCopyRecorder(context) : createCopyRecorder(context);
+  const { hasCatalog, canRunDataTasks } = context.abilities;
+  const copyRecorder = hasCatalog ? createCopyRecorder(context) : createWorkerCopyRecorder(context);
   const copies: LocalCopies = new LocalCopies(context, copyRecorder, (copy) => unrecorded.add(copy));
   const unrecorded = new UnrecordedCopies(context, copies);
   const reconciler = new CopyReconciler(context, copies, copyRecorder);
@@ -121,15 +122,10 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const tasks = new VolumeTasks(context, hostOf);
   const confirmSwitch = serveSwitchConfirmations(context, hostOf);
   restoreVolumeRecords(context);
-  const guard = new StartGuard(
-    context,
-    copies,
-    deps.isWorkerHost ? createWorkerArrivals(context) : target,
-    plugins,
-    copyRecorder,
-  );
-  const stepServer = deps.isWorkerHost ? serveSteps(context, copies, local) : undefined;
-  if (!deps.isWorkerHost) serveWorkerCalls(context, copyRecorder, target);
+  const arrivals = canRunDataTasks ? target : createWorkerArrivals(context);
+  const guard = new StartGuard(context, copies, arrivals, plugins, copyRecorder);
+  const stepServer = canRunDataTasks ? undefined : serveSteps(context, copies, local);
+  if (hasCatalog) serveWorkerCalls(context, copyRecorder, target);
   serveRelayedTransfers(context);
   drainVolumes(context);
   wakeApps(context);

@@ -173,7 +173,7 @@ export class MoveSource {
   async #requestTicket(move: VolumeMove, volume: string, sizeBytes: number, signal: AbortSignal) {
     const { id, stack, hostId } = move;
     const { toHostId, volumes } = move.input;
-    if (!this.#context.view.isWorker(toHostId))
+    if (this.#context.view.abilitiesOf(toHostId).canRunDataTasks)
       return this.#target().requestTicket(toHostId, { stack, volumes }, { id, volume, sizeBytes }, signal);
     const target = this.#hostOf(toHostId);
     const { id: copyId, dockerName } = await target.localCopies.stage(stack, volume, id, signal);
@@ -206,8 +206,10 @@ export class MoveSource {
     const { operation: move, signal, report } = task;
     const { toHostId, toHostName, volumes } = move.input;
     const hasImages = () => this.#target().hasImages(toHostId, { stack: move.stack, volumes }, move.id, signal);
+    // A worker gets an image only when a replica is assigned to it, which happens after the last pass.
+    const canPullAhead = view.abilitiesOf(toHostId).canShareBlobs;
     const isReady = () =>
-      view.recordOf(toHostId)?.engine.state === 'ready' && (view.isWorker(toHostId) || this.#retrying(task, hasImages));
+      view.recordOf(toHostId)?.engine.state === 'ready' && (!canPullAhead || this.#retrying(task, hasImages));
     report({ status: msg('volumes.waiting-for-images', { host: toHostName }) });
     if (!(await waitUntil(isReady, PULL_MS, signal))) throw notStarted(move, msg('volumes.timed-out'));
   }

@@ -136,7 +136,7 @@ export class MoveTarget implements Arrivals {
   #read(id: OperationId, from: HostId): VolumeMove {
     const { records, view, hostId } = this.#context;
     const move = readVolumeMove(records, id);
-    const isSender = move !== undefined && (move.hostId === from || view.isWorker(move.hostId));
+    const isSender = move !== undefined && view.taskHostOf(move.hostId, from) === from;
     if (isSender && move.state === 'running' && move.input.toHostId === hostId) return move;
     throw new ShoalError('not-found', msg('operations.not-found', { id }));
   }

@@ -73,7 +73,7 @@ export class StartGuard {
     start: () => Promise<void>,
     signal: AbortSignal,
   ): Promise<void> {
-    const { waitUntil, isReady, mesh, findLocalContainer, clock, records, isWorkerHost } = this.#context;
+    const { waitUntil, isReady, mesh, findLocalContainer, clock, records, abilities } = this.#context;
     if (mountsOf(this.#context, identity).length === 0) return start();
     await waitUntil(() => isReady() && mesh.isCaughtUp() && mesh.hasEveryRecord(), WAIT_MS, signal);
     const mounted = await this.#inspect(identity, engineId, signal);
@@ -88,7 +88,8 @@ export class StartGuard {
       if (copies.some((copy) => this.#copies.isHeld(copy))) return false;
       if (names.some((name) => isAwaitingSwitch(records, identity.stack, name))) return false;
       if (this.#latestOf(copies).some((copy) => isSwitching(records, copy))) return false;
-      if (isWorkerHost && copies.some((copy) => isHandingOver(records, copy))) return false;
+      // The member that moves these copies holds no containers here, so the records must keep them stopped.
+      if (!abilities.canRunDataTasks && copies.some((copy) => isHandingOver(records, copy))) return false;
       if (!this.#context.extensions.all(canStartOnCopy).every((canStart) => copies.every(canStart))) return false;
       for (const each of mounted) {
         const container = await this.#otherWriter(identity, each, signal);
@@ -178,9 +179,10 @@ export class StartGuard {
 
   /** Returns why a database's server would misread its data. The copy of the first replica says what all replicas hold. */
   #misfitOf({ stack, app, name, spec }: ContainerIdentity, mounted: readonly Mounted[]): Message | undefined {
-    const { records, isWorkerHost } = this.#context;
+    const { records, abilities } = this.#context;
     // A worker has no record of most databases.
-    if (extraNameIn(name) !== undefined || !(isWorkerHost || readDatabase(records, stack, app))) return undefined;
+    if (extraNameIn(name) !== undefined || (abilities.hasCatalog && !readDatabase(records, stack, app)))
+      return undefined;
     for (const { mount } of mounted) {
       const { database } = currentCopy(records, stack, mount.name) ?? {};
       if (database?.name === app && !fitsContents(spec, mount.name, database))

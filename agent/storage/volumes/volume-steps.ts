@@ -72,6 +72,8 @@ export function defineVolumeOperation<Input extends OnVolumes>(
       op.atEnd(({ problem }) =>
         problem && ['up', 'drained'].includes(stateOf(hostId)) ? unusedVolumeWrites(records, operation) : [],
       );
+      // If a member is lost while it prepares a worker, another one can take its place.
+      const hasStandIn = !view.abilitiesOf(hostId).canRunDataTasks;
       const performer = await op.step(
         `prepare-host ${op.input.hostName}`,
         async (step) => {
@@ -82,7 +84,7 @@ export function defineVolumeOperation<Input extends OnVolumes>(
         {
           ...NO_TIMEOUT,
           retry: ({ code }, attempt) =>
-            code === 'host-unreachable' && view.isWorker(hostId) && attempt < PERFORMERS_MAX ? 0 : undefined,
+            code === 'host-unreachable' && hasStandIn && attempt < PERFORMERS_MAX ? 0 : undefined,
         },
       );
       await run({

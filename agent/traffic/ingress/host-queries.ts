@@ -43,7 +43,7 @@ const portsCall = defineCall('ingress.ports', {
 
 export interface HostQueriesDeps {
   readonly calls: Calls;
-  readonly view: Pick<MeshView, 'hosts' | 'containers' | 'isWorker'>;
+  readonly view: Pick<MeshView, 'members' | 'containers' | 'abilitiesOf'>;
   readonly machine: Pick<Machine, 'takenPorts'>;
   readonly monitor: Pick<TrafficMonitor, 'read'>;
   readonly status: () => ProxyStatus | { readonly state: 'off' };
@@ -88,7 +88,7 @@ export function createHostQueries({ calls, view, machine, monitor, status }: Hos
         ...view
           .containers()
           .flatMap(({ ports, hostId, hostName }) =>
-            view.isWorker(hostId) ? [] : ports.map((port) => [portKey(port), hostName] as const),
+            view.abilitiesOf(hostId).canServeIngress ? ports.map((port) => [portKey(port), hostName] as const) : [],
           ),
       ];
       return Object.fromEntries(used.filter(([port]) => wanted.has(port)));

@@ -37,7 +37,9 @@ export function readAppHealth(sources: Sources, records: CatalogView, app: App):
     isUnstable:
       hasRaisedAlert(view, app) ||
       lacksProxy(view, records, app) ||
-      containers.some((each) => isReachable(each) && isCrashLooping(each, state.nowMs) && view.isWorker(each.hostId)),
+      containers.some(
+        (each) => isReachable(each) && isCrashLooping(each, state.nowMs) && !view.abilitiesOf(each.hostId).isTrusted,
+      ),
     isStackStopped: isStackStopped(records, app.stack),
     // Containers are not stored on disk, so a restart of this agent or of the host's own forgets them.
     hasUnseenHost: view

@@ -28,7 +28,7 @@ export interface LanLeasesDeps {
   readonly catalog: Catalog;
   readonly steward: Pick<Steward, 'change'>;
   readonly calls: Calls;
-  readonly view: Pick<MeshView, 'stewardOf' | 'memberIds' | 'aliveIds' | 'isEvicted' | 'isWorker'>;
+  readonly view: Pick<MeshView, 'stewardOf' | 'memberIds' | 'aliveIds' | 'isEvicted' | 'abilitiesOf'>;
   readonly isReady: () => boolean;
   readonly clock: Clock;
 }
@@ -49,7 +49,8 @@ export class LanLeases {
    */
   async acquire(network: string, containerId: ContainerId, signal: AbortSignal): Promise<string> {
     const { clock, view, calls } = this.#deps;
-    if (view.isWorker(calls.hostId)) throw new ShoalError('create-failed', msg('network.lan-on-worker', { network }));
+    if (!view.abilitiesOf(calls.hostId).canServeIngress)
+      throw new ShoalError('create-failed', msg('network.lan-on-worker', { network }));
     const deadlineMs = clock.monotonicMs() + LEASE_MS;
     for (;;) {
       try {

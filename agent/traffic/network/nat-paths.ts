@@ -168,9 +168,9 @@ export class NatPaths {
 
   #stepDirect(own: SubnetRecord, peer: SubnetRecord): DirectPath {
     const { view, catalog, clock } = this.#deps;
-    const isWorker = view.isWorker(peer.hostId);
+    const { isTrusted } = view.abilitiesOf(peer.hostId);
     // A member and a worker that are both behind NAT stay on their relay.
-    if (isWorker !== view.isWorker(own.hostId)) return NO_DIRECT_PATH;
+    if (isTrusted !== view.abilitiesOf(own.hostId).isTrusted) return NO_DIRECT_PATH;
     const before = this.#direct.get(peer.hostId) ?? NO_DIRECT_PATH;
     const report = view.recordOf(peer.hostId)?.paths;
     const endOf = ({ hostId, port }: SubnetRecord, publicEndpoint: string | undefined): TunnelEnd => ({
@@ -182,7 +182,7 @@ export class NatPaths {
     const path = stepDirectPath(before, {
       nowMs: clock.nowMs(),
       self: endOf(own, this.#endpoint),
-      peer: isWorker ? trustedEnd(reported, rangeOf(catalog)) : reported,
+      peer: isTrusted ? reported : trustedEnd(reported, rangeOf(catalog)),
       isSilent: this.#isSilent(peer.hostId),
       handshakeAtMs: this.#handshakesMs.get(peer.publicKey) ?? 0,
       isConfirmed: report?.direct.includes(shortIdOf(own.hostId)) ?? false,
@@ -225,7 +225,7 @@ export class NatPaths {
         const host = view.host(hostId);
         const isGone = condition === 'lost' || host?.record?.isShuttingDown;
         // A relay can read the traffic that it forwards, so a worker must not be one.
-        if (hostId === self || isGone || this.#isBehindNat(hostId) || view.isWorker(hostId)) return [];
+        if (hostId === self || isGone || this.#isBehindNat(hostId) || !view.abilitiesOf(hostId).isTrusted) return [];
         return { hostId, isInOwnZone: host?.labels.zone === view.host(self)?.labels.zone };
       }),
     );
@@ -246,7 +246,7 @@ export class NatPaths {
       if (count > 0) this.#failures.set(hostId, count);
       else this.#failures.delete(hostId);
       // A worker could take away one relay after another by dropping probes.
-      const canBlame = this.#relays.working.length > 1 && !view.isWorker(hostId);
+      const canBlame = this.#relays.working.length > 1 && view.abilitiesOf(hostId).isTrusted;
       if (count === RELAY_BLAMED_AFTER_PROBES && canBlame) blamed.add(paths[hostId]?.relay);
     }
     const healthOf = (hostId: HostId): RelayHealth => {
@@ -277,7 +277,8 @@ export class NatPaths {
   }
 
   #isBehindNat(hostId: HostId): boolean {
-    return this.#deps.view.isWorker(hostId) || this.#deps.view.isBehindNat(hostId);
+    const { view } = this.#deps;
+    return !view.abilitiesOf(hostId).isReachedDirectly || view.isBehindNat(hostId);
   }
 
   #isSilent(hostId: HostId): boolean {

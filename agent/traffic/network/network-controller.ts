@@ -8,6 +8,7 @@ import { teamCountOf } from '../../foundation/access/core/tenants.ts';
 import { ownerRecords, teamRecords } from '../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import type { HostAbilities } from '../../foundation/hosts/core/host-abilities.ts';
 import type { HostChanges } from '../../foundation/hosts/host-changes.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { hostIntentRecords, networkSettingsRecord } from '../../foundation/hosts/records.ts';
@@ -51,7 +52,7 @@ export interface NetworkControllerDeps extends WithExtensions {
   readonly tunnelPort: number;
   readonly subnets: Pick<WorkerSubnets, 'ensure'>;
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'recordOf' | 'liveHostIds' | 'isWorker'>;
+  readonly view: Pick<MeshView, 'recordOf' | 'liveHostIds' | 'abilitiesOf'>;
   readonly mesh: { hasCaughtUpOnce(): boolean };
   readonly hostChanges: HostChanges;
   readonly hosts: NetworkHosts;
@@ -75,7 +76,7 @@ export interface Applied {
 export class NetworkController implements NetworkHandle {
   readonly #deps: NetworkControllerDeps;
   #rounds: Controller | undefined;
-  readonly #isWorker: boolean;
+  readonly #abilities: HostAbilities;
   readonly #waiters = new Set<() => void>();
   readonly #stopped = new AbortController();
   #previous: Partial<HostSettings> | undefined;
@@ -99,12 +100,12 @@ export class NetworkController implements NetworkHandle {
 
   constructor(deps: NetworkControllerDeps) {
     this.#deps = deps;
-    this.#isWorker = deps.view.isWorker(deps.hostId);
+    this.#abilities = deps.view.abilitiesOf(deps.hostId);
   }
 
   /** A worker serves no routes and holds no floating address. */
   get #extensions(): readonly NetworkExtension[] {
-    return this.#isWorker ? [] : this.#deps.extensions.all(networkExtension);
+    return this.#abilities.canServeIngress ? this.#deps.extensions.all(networkExtension) : [];
   }
 
   /** The state that is in effect, or undefined until the first one has been applied. */
@@ -177,14 +178,14 @@ export class NetworkController implements NetworkHandle {
       const senders = view.recordOf(hostId)?.containers;
       if (hostId === self) return true;
       // A worker serves no routes, and its containers in host mode reach only the default network of their stack.
-      if (view.isWorker(hostId))
+      if (!view.abilitiesOf(hostId).canServeIngress)
         return senders?.some(
           ({ networkMode, ...sender }) => networkMode !== 'none' && canSendTo(sender, container.networks),
         );
       return (
         container.isHostMode ||
         // A worker does not know which hosts route to it.
-        view.isWorker(self) ||
+        !this.#abilities.hasCatalog ||
         this.#extensions.some((extension) => extension.canSend(hostId, key)) ||
         (senders?.some((sender) => canSendTo(sender, container.networks)) ?? true)
       );
@@ -194,7 +195,7 @@ export class NetworkController implements NetworkHandle {
   /** Checks whether a route may lead to an app. A worker cannot know. */
   mayHaveRoute(appKey: string): boolean {
     const canSend = (hostId: HostId) => this.#extensions.some((extension) => extension.canSend(hostId, appKey));
-    return this.#isWorker || this.#deps.view.liveHostIds().some(canSend);
+    return !this.#abilities.hasCatalog || this.#deps.view.liveHostIds().some(canSend);
   }
 
   apps(): ReadonlyMap<string, NetworkApp> {
@@ -329,7 +330,9 @@ export class NetworkController implements NetworkHandle {
       const others = [...hosts.all().values()].filter(({ allocation }) => allocation.hostId !== hostId);
       const peers = others.map(peerOf).sort((a, b) => compareText(a.hostId, b.hostId));
       // A worker must not lower the MTU of other hosts. It clamps the segments of its own TCP connections.
-      const mtus = others.flatMap(({ allocation, isWorker }) => (isWorker ? [] : allocation.mtu));
+      const mtus = others.flatMap(({ allocation }) =>
+        view.abilitiesOf(allocation.hostId).isTrusted ? allocation.mtu : [],
+      );
       this.#tunnel = { peers, mtu: Math.min(...mtus) };
     }
     const rules = this.#extensions.map((extension) =>

@@ -19,7 +19,7 @@ export interface NetworkDiagnosticsDeps {
   readonly hostId: HostId;
   readonly dataplane: Pick<Dataplane, 'status' | 'probe'>;
   readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing'>;
-  readonly view: Pick<MeshView, 'hostIds' | 'nameOf' | 'recordOf' | 'pathsOf' | 'isWorker'>;
+  readonly view: Pick<MeshView, 'hostIds' | 'nameOf' | 'recordOf' | 'pathsOf' | 'abilitiesOf'>;
   /** False if the container network is turned off on this host. */
   readonly isOn: boolean;
   /** Returns the checks that later modules add. */
@@ -79,7 +79,9 @@ export class NetworkDiagnostics {
       for (const id of waiting) checks.push(...(await this.#checkHost(id, state, signal)));
     };
     await Promise.all(Array.from({ length: CONCURRENT_PROBES }, work));
-    const workers = new Set(view.hostIds().flatMap((id) => (view.isWorker(id) ? view.nameOf(id) : [])));
+    const workers = new Set(
+      view.hostIds().flatMap((id) => (view.abilitiesOf(id).isReachedDirectly ? [] : view.nameOf(id))),
+    );
     // Each pair is listed once. This host's own paths have been probed.
     for (const id of state.nat?.hostIds ?? []) {
       const host = view.nameOf(id);

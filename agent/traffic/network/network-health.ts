@@ -23,7 +23,7 @@ export interface NetworkHealthDeps {
   readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing'>;
   readonly hosts: Pick<NetworkHosts, 'invalidate'>;
   readonly subnets: Pick<SubnetAllocator, 'winners'>;
-  readonly view: Pick<MeshView, 'liveHostIds' | 'isWorker' | 'recordOf' | 'nameOf'>;
+  readonly view: Pick<MeshView, 'liveHostIds' | 'abilitiesOf' | 'recordOf' | 'nameOf'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly hostRecordChanged: () => void;
   readonly controllers: Controllers;
@@ -82,7 +82,7 @@ export class NetworkHealth {
     const fault = controller.isFailing ? controller.problem : this.#hadProblem ? problem : undefined;
     this.#hadProblem = problem !== undefined;
     // A worker that drops probes must not make another host report itself as cut off.
-    const members = peers.filter((peer) => !view.isWorker(peer.hostId));
+    const members = peers.filter((peer) => view.abilitiesOf(peer.hostId).isTrusted);
     const probed = members.map((peer) => ({
       name: view.nameOf(peer.hostId),
       failures: this.#failures.get(peer.hostId) ?? 0,

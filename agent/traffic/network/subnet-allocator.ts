@@ -18,7 +18,7 @@ import { chooseSubnet, winningAllocations, withoutCopiedKeys } from './core/addr
 
 export interface SubnetAllocatorDeps {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'isHost' | 'isWorker' | 'nameOf'>;
+  readonly view: Pick<MeshView, 'isHost' | 'abilitiesOf' | 'nameOf'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
   /** Whether this member's catalog is recent enough to choose a subnet. */
@@ -58,7 +58,7 @@ export class SubnetAllocator {
   /** Returns the allocation that holds each subnet. The subnet of an evicted host is free again. */
   winners(): ReadonlyMap<string, SubnetRecord> {
     this.#winners ??= winningAllocations(
-      withoutCopiedKeys(this.all(), (hostId) => this.#deps.view.isWorker(hostId)),
+      withoutCopiedKeys(this.all(), (hostId) => this.#deps.view.abilitiesOf(hostId).isTrusted),
       ({ subnet }) => subnet,
       ({ hostId }) => hostId,
     );

@@ -48,7 +48,7 @@ interface Batch {
 }
 
 export interface WithdrawalsDeps {
-  readonly view: Pick<MeshView, 'isWorker'>;
+  readonly view: Pick<MeshView, 'abilitiesOf'>;
   readonly subnets: Pick<SubnetAllocator, 'heldBy'>;
   readonly calls: Calls;
   readonly controller: Pick<NetworkController, 'applied' | 'waitFor' | 'countInFlight' | 'sendersTo'>;
@@ -101,7 +101,7 @@ export class Withdrawals {
       containerIds: items.map((item) => item.container.id),
       addresses: drainMs === 0 ? [] : items.map((item) => item.container.address),
     };
-    const isTrusted = hostId === calls.hostId || !view.isWorker(hostId);
+    const isTrusted = hostId === calls.hostId || view.abilitiesOf(hostId).isTrusted;
     const deadlineMs = clock.monotonicMs() + (isTrusted ? drainMs : Math.min(drainMs, WORKER_DRAIN_MAX_MS));
     while ((await this.#countOn(hostId, request)) > 0 && clock.monotonicMs() < deadlineMs) await this.#sleep(POLL_MS);
   }

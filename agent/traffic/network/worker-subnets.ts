@@ -22,7 +22,7 @@ const subnetCall = defineCall('network.subnet', {
 export interface WorkerSubnetsDeps {
   readonly hostId: HostId;
   readonly calls: Calls;
-  readonly view: Pick<MeshView, 'isWorker' | 'stewardOf'>;
+  readonly view: Pick<MeshView, 'abilitiesOf' | 'stewardOf'>;
   readonly subnets: SubnetAllocator;
   readonly clock: Clock;
 }
@@ -38,7 +38,7 @@ export class WorkerSubnets {
     const { hostId, calls, view, subnets } = deps;
     calls.serve(subnetCall, (tunnel, { from }) => this.#allocate(from, tunnel), {
       allowWorker: ({ publicKey }, from) =>
-        !view.isWorker(hostId) &&
+        view.abilitiesOf(hostId).hasCatalog &&
         subnets.all().every((other) => other.publicKey !== publicKey || other.hostId === from),
     });
   }
@@ -50,7 +50,7 @@ export class WorkerSubnets {
    */
   async ensure(tunnel: TunnelSettings): Promise<SubnetRecord> {
     const { hostId, calls, view, subnets } = this.#deps;
-    if (!view.isWorker(hostId)) return subnets.ensure(hostId, tunnel);
+    if (view.abilitiesOf(hostId).hasCatalog) return subnets.ensure(hostId, tunnel);
     const own = subnets.heldBy(hostId);
     const uplink = view.stewardOf(subnetRecords.key(hostId));
     if (own === undefined) {

@@ -265,8 +265,8 @@ export class FileCopies {
     if (isCopyNeeded(records, { name, isMovable }, calls.hostId, containersOf)) return;
     // An app leaves a worker's view with its last replica, but its next one may still need the copy.
     const { stack, app } = parseCopyName(records, name);
-    if (view.isWorker(calls.hostId) && !readApp(records, stack, app) && view.hasRun(calls.hostId, { stack, app }))
-      return;
+    const isOutOfView = !view.abilitiesOf(calls.hostId).hasCatalog && !readApp(records, stack, app);
+    if (isOutOfView && view.hasRun(calls.hostId, { stack, app })) return;
     // A stack that fails goes back to the old versions, even of the apps that it had finished.
     if (this.#deps.runningOperations.list(isStackOperation).some((operation) => operation.stack === stack)) return;
     await mountFiles.removeCopy(name);

@@ -95,7 +95,8 @@ export type AppsUpcalls = Pick<ObserveMovesDeps, 'dnsLeaveDelayMs'> & Required<P
 /** Creates the controllers that keep apps running as deployed, for the apps and drains that this member is the steward of. */
 export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopiesDeps) {
   const { view, hostsApi, hostCalls } = deps;
-  const files = new FileContents({ ...deps, aliveIds: () => (view.isWorker(deps.hostId) ? [] : view.aliveIds()) });
+  const { canShareBlobs } = view.abilitiesOf(deps.hostId);
+  const files = new FileContents({ ...deps, aliveIds: () => (canShareBlobs ? view.aliveIds() : []) });
   const fileCopies = new FileCopies(deps, files);
   const auctioneer = new Auctioneer({ ...deps, hosts: hostCalls });
   const tickVotes = new TickVotes(deps);

@@ -154,7 +154,7 @@ function* findOthers(
   for (const container of containers.filter(isReachable)) {
     const { hostId, roles = [] } = container;
     // Members count the crashes of their replicas themselves.
-    if (isCrashLooping(container, nowMs) && view.isWorker(hostId)) {
+    if (isCrashLooping(container, nowMs) && !view.abilitiesOf(hostId).isTrusted) {
       const message = msg('problems.app-crashing', { app, host: view.nameOf(hostId) });
       yield { kind: 'app.crash-loop', hostId, message, ...evidenceAmong([container], state) };
     }

@@ -74,7 +74,7 @@ export type ReserveOutcome =
 
 export interface AuctioneerDeps {
   readonly hostId: HostId;
-  readonly view: Pick<MeshView, 'hosts' | 'zoneOf' | 'containersOf' | 'isWorker'>;
+  readonly view: Pick<MeshView, 'hosts' | 'zoneOf' | 'containersOf' | 'abilitiesOf'>;
   readonly hosts: AuctionCalls;
   readonly requestMachines?: (need: MachineNeed) => Promise<MachineReply | undefined>;
   readonly teamOf?: (stack: string) => string | undefined;
@@ -226,7 +226,7 @@ export class Auctioneer {
     const { view, teamOf = () => undefined } = this.#deps;
     const first = await this.#run(this.#open(request, requirement), bidders, signal);
     const replicas = first.missing.filter((replica) => request.displacing?.includes(replica));
-    if (replicas.length === 0 || !lacksRoom(first, (hostId) => view.isWorker(hostId))) return first;
+    if (replicas.length === 0 || !lacksRoom(first, (hostId) => view.abilitiesOf(hostId).isTrusted)) return first;
     const rank = { priority: requirement.priority, team: teamOf(requirement.stack) };
     const withVictims = new Set(
       view

@@ -48,7 +48,7 @@ export interface SecretValuesDeps extends WithExtensions {
   readonly calls: Calls;
   readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
   readonly cipher: SecretCipher;
-  readonly view: Pick<MeshView, 'stewardOf' | 'isWorker' | 'assignmentsOn'>;
+  readonly view: Pick<MeshView, 'stewardOf' | 'abilitiesOf' | 'uplinksOf' | 'assignmentsOn'>;
   readonly clock: Clock;
 }
 
@@ -129,7 +129,7 @@ export class SecretValues {
 
   async #isViewBehind(request: NewerRequest, signal: AbortSignal): Promise<boolean> {
     const { calls, view } = this.#deps;
-    const uplink = view.isWorker(calls.hostId) ? view.stewardOf(stewardKeyOf(request.stack)) : undefined;
+    const [uplink] = view.uplinksOf(calls.hostId);
     return uplink !== undefined && (await calls.tryCall(uplink, isCurrentCall, request, { signal })) === false;
   }
 
@@ -137,7 +137,7 @@ export class SecretValues {
   async #askSteward(request: NewerRequest, signal: AbortSignal): Promise<readonly SecretVersionRecord[]> {
     const { calls, view } = this.#deps;
     const steward = view.stewardOf(stewardKeyOf(request.stack));
-    if (steward === undefined || steward === calls.hostId || view.isWorker(calls.hostId)) return [];
+    if (steward === undefined || steward === calls.hostId || !view.abilitiesOf(calls.hostId).hasCatalog) return [];
     return (await calls.tryCall(steward, newerCall, request, { signal })) ?? [];
   }
 }

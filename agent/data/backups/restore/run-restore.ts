@@ -137,12 +137,13 @@ class Restore {
     const { records, view } = this.#deps;
     const { volumes } = this.#op.input;
     this.#check();
-    const hasWorker = volumes.some(({ hostId }) => view.isWorker(hostId));
+    // If a member is lost while it fills the volume of a worker, another one can take its place.
+    const hasStandIn = volumes.some(({ hostId }) => !view.abilitiesOf(hostId).canRunDataTasks);
     await this.#onHosts(step, volumes, this.#tasks.fill, {
       // A host may wait long for a slot. The places limit their own waits.
       ...NO_TIMEOUT,
       retry: ({ code }, attempt) =>
-        hasWorker && code === 'host-unreachable' && attempt < PERFORMERS_MAX ? RETRY_MS : undefined,
+        hasStandIn && code === 'host-unreachable' && attempt < PERFORMERS_MAX ? RETRY_MS : undefined,
     });
     const totalBytes = volumes.reduce((sum, { data }) => sum + data.sizeBytes, 0);
     step.progress({ bytes: totalBytes, totalBytes });

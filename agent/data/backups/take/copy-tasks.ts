@@ -88,9 +88,9 @@ export function serveCopyTasks(deps: BackupsDeps): void {
     running.set(key, abort);
     using cleanup = new DisposableStack();
     cleanup.defer(() => void (running.get(key) === abort && running.delete(key)));
-    const [limitMs, tooSlow] = view.isWorker(input.hostId)
-      ? [WORKER_TASK_HOURS * 3_600_000, msg('worker-data.too-slow', { hours: WORKER_TASK_HOURS })]
-      : [BACKUP_MAX_MS, msg('offsite.too-slow')];
+    const [limitMs, tooSlow] = view.abilitiesOf(input.hostId).isTrusted
+      ? [BACKUP_MAX_MS, msg('offsite.too-slow')]
+      : [WORKER_TASK_HOURS * 3_600_000, msg('worker-data.too-slow', { hours: WORKER_TASK_HOURS })];
     cleanup.defer(clock.after(limitMs, () => abort.abort(new ShoalError('timeout', tooSlow))));
     const isKnown = () =>
       readOperation(records, operationId) !== undefined && input.volumes.every((each) => isCurrent(records, each));

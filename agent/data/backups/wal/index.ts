@@ -59,7 +59,7 @@ export function createWalModule(base: WalModuleDeps) {
   const stopped = new AbortController();
   const { replay, removeHelpers } = serveReplays(deps);
   deps.controllers.define({ name: 'wal-helpers', reconcile: removeHelpers });
-  if (!deps.isWorkerHost) {
+  if (deps.view.abilitiesOf(deps.hostId).hasCatalog) {
     receiveLogs(deps, stopped.signal);
     maintainArchives(deps);
   }

@@ -79,7 +79,7 @@ export async function prePull(
 ): Promise<void> {
   const image = parseResolvedImage(resolvedImage);
   if (image === undefined) return;
-  const members = hostIds.filter((hostId) => !view.isWorker(hostId));
+  const members = hostIds.filter((hostId) => view.abilitiesOf(hostId).canRunDataTasks);
   await steps.all(
     members.map((hostId) => [`pull-image ${view.nameOf(hostId)}`, (step) => step.onHost(hostId, pullImage, image)]),
   );

@@ -199,7 +199,7 @@ export class Swarm {
   }
 
   #findSources(download: Download): void {
-    (this.#deps.peers.isWorker() ? this.#uplinkClient : this.#trackerClient).begin(download);
+    (this.#deps.peers.canShare() ? this.#trackerClient : this.#uplinkClient).begin(download);
   }
 
   #addPeer({ blob: { digest } }: Download, holder: HostId): void {
@@ -310,7 +310,7 @@ export class Swarm {
     const { blobs, log } = this.#deps;
     const download = this.#downloads.get(digest);
     try {
-      const isAllFromOrigin = download?.originBytes === download?.blob.sizeBytes || this.#deps.peers.isWorker();
+      const isAllFromOrigin = download?.originBytes === download?.blob.sizeBytes || !this.#deps.peers.canShare();
       const mismatchError = isAllFromOrigin ? upstreamMismatch(digest, download?.origin) : peerMismatch(digest);
       const { ok } = await blobs.complete(digest, mismatchError);
       if (!ok && isAllFromOrigin) throw mismatchError;

@@ -62,7 +62,7 @@ export class TrackerClient {
 
   /** Joins the blob's tracker, passes on the peers that it returns, and schedules the next join. */
   async join(download: Download): Promise<void> {
-    if (this.#deps.peers.isWorker()) return;
+    if (!this.#deps.peers.canShare()) return;
     this.#joinAgain(download, download.rejoinMs);
     const { calls, log, isActive, onPeers } = this.#deps;
     const { origin } = download;

@@ -4,6 +4,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { match } from '../../../foundation/hosts/core/constraints.ts';
+import { abilitiesOf } from '../../../foundation/hosts/core/host-abilities.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import type { ImagesPlatform } from '../api.ts';
 
@@ -59,7 +60,8 @@ function upHosts(platform: ImagesPlatform, sender: Sender, cluster: string | und
   const selector = cluster === undefined || cluster === 'default' ? [] : selectorOf(platform, sender, cluster);
   const found = platform
     .hosts()
-    .filter((host) => isUp(host) && !host.worker && isVisible(sender, host) && match(host.labels, selector).ok);
+    .filter((host) => abilitiesOf(host).canShareBlobs)
+    .filter((host) => isUp(host) && isVisible(sender, host) && match(host.labels, selector).ok);
   if (found.length > 0) return found;
   const message = cluster === undefined ? msg('images.no-hosts-up') : msg('images.no-cluster-hosts-up', { cluster });
   const pointer = cluster === undefined ? '/hosts' : '/cluster';

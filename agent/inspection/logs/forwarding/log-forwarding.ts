@@ -178,7 +178,7 @@ export class LogForwarding {
 
   #open(record: LogForwardRecord): Collector {
     const { collectors, cipher, view, hostId } = this.#deps;
-    if (view.isWorker(hostId)) return uplinkCollector(this.#deps, record.name);
+    if (!view.abilitiesOf(hostId).hasCatalog) return uplinkCollector(this.#deps, record.name);
     const { url, isVerified: verify = true, caPem, headerName: name } = record;
     const { headerValue: value } = decryptSecrets(cipher, logForwards, record);
     return collectors.open({ url, verify, ...(caPem && { caPem }), ...(name && value && { header: { name, value } }) });

@@ -20,8 +20,8 @@ const TEMPORARY_PREFIX = 'shoal__';
 /** What a host knows about the things on its disks. */
 export interface HostFacts {
   readonly hostName: string;
-  /** `shoal image gc` refuses a worker, which cleans up by itself. */
-  readonly isWorker?: boolean;
+  /** Whether `shoal image gc` accepts the host. One that only caches images cleans up by itself. */
+  readonly canCollect: boolean;
   readonly records: CatalogView;
   readonly copies: readonly VolumeCopy[];
   /** The label that marks a managed container. */
@@ -71,7 +71,7 @@ function folderItem(folder: Measured, facts: HostFacts): DiskItem {
   const item = { ...folder, kind: 'folder', automaticBytes: 0 } as const;
   if (!folder.name.endsWith('/images')) return item;
   const command = `shoal image rm IMAGE && ${collectCommand(facts)}`;
-  return { ...item, automaticBytes: facts.blobGarbageBytes, ...(!facts.isWorker && { command }) };
+  return { ...item, automaticBytes: facts.blobGarbageBytes, ...(facts.canCollect && { command }) };
 }
 
 function copyItem({ disk, sizeBytes }: Measured, copy: VolumeCopy, records: CatalogView): DiskItem {
@@ -98,7 +98,7 @@ function copyItem({ disk, sizeBytes }: Measured, copy: VolumeCopy, records: Cata
 
 function layerItems({ disk, images, layersBytes, buildCacheBytes }: Engine, facts: HostFacts): DiskItem[] {
   const { pulled, needed } = facts.images;
-  const collect = facts.isWorker ? {} : { command: collectCommand(facts), generalCommand: collectCommand(facts) };
+  const collect = facts.canCollect ? { command: collectCommand(facts), generalCommand: collectCommand(facts) } : {};
   const items = images.map((image): DiskItem => {
     const { id, references, uniqueBytes: sizeBytes, hasContainers } = image;
     if (references.includes(PAUSE_IMAGE)) return { disk, kind: 'images', sizeBytes, automaticBytes: 0 };

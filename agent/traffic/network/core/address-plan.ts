@@ -104,9 +104,12 @@ export function winningAllocations<C extends { readonly claimedAt: string }>(
  * Leaves out the workers that have the WireGuard key of a member or of an older worker, because WireGuard keeps one peer per key.
  * A member refuses such a key, unless it has not received the other allocation yet.
  */
-export function withoutCopiedKeys(all: readonly SubnetRecord[], isWorker: (hostId: string) => boolean): SubnetRecord[] {
+export function withoutCopiedKeys(
+  all: readonly SubnetRecord[],
+  isTrusted: (hostId: string) => boolean,
+): SubnetRecord[] {
   const { members = [], workers = [] } = Object.groupBy(all, ({ hostId }) =>
-    isWorker(hostId) ? 'workers' : 'members',
+    isTrusted(hostId) ? 'members' : 'workers',
   );
   const taken = new Set(members.map(({ publicKey }) => publicKey));
   const oldest = winningAllocations(

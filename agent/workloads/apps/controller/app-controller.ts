@@ -31,7 +31,7 @@ export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithE
   readonly catalog: Catalog;
   readonly view: Pick<
     MeshView,
-    'containersOf' | 'conditions' | 'liveHostIds' | 'intentOf' | 'memberIds' | 'nameOf' | 'isWorker' | 'host'
+    'containersOf' | 'conditions' | 'liveHostIds' | 'intentOf' | 'memberIds' | 'nameOf' | 'abilitiesOf' | 'host'
   > &
     RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;

@@ -57,7 +57,7 @@ export interface DeploymentDriverDeps extends StepContext, WithVolumePlacement {
   readonly catalog: Catalog;
   readonly view: Pick<
     MeshView,
-    'conditions' | 'liveHostIds' | 'intentOf' | 'memberIds' | 'nameOf' | 'isWorker' | 'host'
+    'conditions' | 'liveHostIds' | 'intentOf' | 'memberIds' | 'nameOf' | 'abilitiesOf' | 'host'
   > &
     RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;

@@ -35,7 +35,7 @@ const RETURN_CHECK_MS = 1_000;
 
 export interface ReplicaPlacerDeps extends StepContext {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'intentOf' | 'host' | 'isWorker'>;
+  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'intentOf' | 'host' | 'abilitiesOf'>;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
   readonly operations: OperationWriter;
   readonly rollout: RolloutDriver;
@@ -172,7 +172,7 @@ export class ReplicaPlacer {
   #isReturning({ containers }: DeploymentState, { replicas }: PlaceAction): boolean {
     const { view } = this.#deps;
     const returning = containers.filter(({ hostId, hostStatus }) => {
-      const host = hostStatus === 'dead' && view.isWorker(hostId) ? view.host(hostId) : undefined;
+      const host = hostStatus === 'dead' && !view.abilitiesOf(hostId).isReachedDirectly ? view.host(hostId) : undefined;
       return host?.status === 'alive' && host.record?.engine.state === 'ready';
     });
     return returning.length > 0 && replicas.every((replica) => returning.some((each) => each.replica === replica));

@@ -13,10 +13,10 @@ const HOSTS_NAMED_MAX = 16;
  * Checks whether an auction has found no room, so that a preemption may follow. Room that another auction holds may yet be
  * released. That is not believed of a worker or of a host that does not respond, because one of them could block every preemption.
  */
-export const lacksRoom = ({ kind, refusals }: AuctionOutcome, isWorker: (hostId: HostId) => boolean): boolean =>
+export const lacksRoom = ({ kind, refusals }: AuctionOutcome, isTrusted: (hostId: HostId) => boolean): boolean =>
   kind === 'unplaceable' &&
   refusals.some(isLackOfRoom) &&
-  refusals.every(({ transient, rule, hostId }) => !transient || rule === 'no-answer' || isWorker(hostId));
+  refusals.every(({ transient, rule, hostId }) => !transient || rule === 'no-answer' || !isTrusted(hostId));
 
 /** Selects the containers that hold room and have a lower rank. Only their host knows which of them it can stop. */
 export const outrankedAmong = <Container extends ContainerState>(

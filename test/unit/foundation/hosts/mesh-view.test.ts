@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { MEMBER_ABILITIES, WORKER_ABILITIES } from '../../../../agent/foundation/hosts/core/host-abilities.ts';
 import { MeshView } from '../../../../agent/foundation/hosts/mesh-view.ts';
 import { evictionRecords, hostIntentRecords, memberRecords } from '../../../../agent/foundation/hosts/records.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
@@ -40,6 +41,28 @@ const recordOf = (hostId: HostId, name: string, apps: readonly string[] = [], en
   }) as unknown as HostRecord;
 
 describe('MeshView', () => {
+  it('gives a worker none of the abilities of a member, and lets a member run its tasks', async () => {
+    const { member, view } = await world();
+    const hostId = hostIdOf('edge');
+    const joined = { hostId, name: 'edge', addresses: ['/ip4/203.0.113.7/tcp/1'], joinedAt: 'now', joinedWith: 'init' };
+    await member.put(memberRecords.key(hostId), { ...joined, worker: {} });
+    expect(Object.values(view.abilitiesOf(one))).not.toContain(false);
+    expect(Object.values(view.abilitiesOf(hostId))).not.toContain(true);
+    expect([view.taskHostOf(one, two), view.taskHostOf(hostId, two)]).toEqual([one, two]);
+    expect(view.publicAddressesOf(hostId)).toEqual({});
+    expect(view.replicationTargets(hostId)).toEqual([]);
+  });
+
+  it('knows that its own host is a worker without a member record', () => {
+    const { catalog, clock } = new CatalogMember('one');
+    const liveness = {
+      status: () => ({ status: 'alive' as const, sinceMs: 0, incarnation: 1 }),
+      isIsolated: () => true,
+    };
+    const view = new MeshView({ catalog, clock, liveness, hostId: one, isWorkerHost: true });
+    expect([view.abilitiesOf(one), view.abilitiesOf(two)]).toEqual([WORKER_ABILITIES, MEMBER_ABILITIES]);
+  });
+
   it('caches its lists until something changes', async () => {
     const { view } = await world();
     for (const read of [() => view.memberIds(), () => view.aliveIds(), () => view.hosts(), () => view.containers()]) {

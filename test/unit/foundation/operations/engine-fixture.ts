@@ -3,6 +3,7 @@ import type { Catalog } from '../../../../agent/foundation/catalog/catalog.ts';
 import type { Write } from '../../../../agent/foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { SecretCipher } from '../../../../agent/foundation/catalog/secret-cipher.ts';
+import { MEMBER_ABILITIES } from '../../../../agent/foundation/hosts/core/host-abilities.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import type { ControllerDefinition } from '../../../../agent/foundation/lib/controllers/controller.ts';
 import { KeyedQueue } from '../../../../agent/foundation/lib/keyed-queue.ts';
@@ -175,7 +176,7 @@ export class EngineFixture {
       view: {
         conditions: () => ({ majority: true }),
         host: () => this.host,
-        isWorker: () => false,
+        abilitiesOf: () => MEMBER_ABILITIES,
         nameOf: () => 'h2',
         stewardOf: () => hostId,
       },

@@ -29,7 +29,7 @@ function world() {
     peers: {
       hostId: 'self',
       relayed: () => [],
-      isWorker: () => false,
+      canShare: () => true,
       trackersOf: () => [first, successor],
       trackerOf: (_digest: Digest, passedOver: readonly HostId[]) =>
         passedOver.includes(state.tracker) ? successor : state.tracker,

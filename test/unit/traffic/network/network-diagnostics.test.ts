@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { MEMBER_ABILITIES } from '../../../../agent/foundation/hosts/core/host-abilities.ts';
 import type { Peer } from '../../../../agent/traffic/network/core/network-state.ts';
 import type { ProbeResult } from '../../../../agent/traffic/network/dataplane.ts';
 import { FakeDataplane } from '../../../../agent/traffic/network/dataplane-fake.ts';
@@ -39,7 +40,7 @@ async function diagnose(peers: readonly Peer[], probePeer: () => Promise<ProbeRe
       nameOf: (hostId) => hostId,
       recordOf: () => undefined,
       pathsOf: () => [],
-      isWorker: () => false,
+      abilitiesOf: () => MEMBER_ABILITIES,
     },
   });
   return { diagnostics, dataplane };

@@ -53,5 +53,5 @@ it('leaves out a worker with the key of a member or of an older worker', () => {
     const [hostId, publicKey, claimedAt] = text.split(' ');
     return { hostId, publicKey, claimedAt } as SubnetRecord;
   });
-  expect(withoutCopiedKeys(all, (id) => id !== 'member').map(({ hostId }) => hostId)).toEqual(['member', 'w3', 'w4']);
+  expect(withoutCopiedKeys(all, (id) => id === 'member').map(({ hostId }) => hostId)).toEqual(['member', 'w3', 'w4']);
 });

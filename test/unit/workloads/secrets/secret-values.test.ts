@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { SecretCipher } from '../../../../agent/foundation/catalog/secret-cipher.ts';
+import { MEMBER_ABILITIES } from '../../../../agent/foundation/hosts/core/host-abilities.ts';
 import { Extensions } from '../../../../agent/foundation/lib/extensions.ts';
 import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
 import type { Transport } from '../../../../agent/foundation/mesh/transport.ts';
@@ -29,7 +30,12 @@ function member(
       record: (key) => (hasTombstones ? { key, deleted: true } : undefined),
     } as SecretValuesDeps['catalog'],
     cipher: new SecretCipher(new Uint8Array(32)),
-    view: { isWorker: () => false, assignmentsOn: () => [], stewardOf: () => 'steward' as HostId },
+    view: {
+      abilitiesOf: () => MEMBER_ABILITIES,
+      uplinksOf: () => [],
+      assignmentsOn: () => [],
+      stewardOf: () => 'steward' as HostId,
+    },
     clock: systemClock,
     extensions: new Extensions(),
   });

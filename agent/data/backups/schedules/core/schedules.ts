@@ -23,6 +23,7 @@ import {
   timestamp,
   type Verdict,
 } from '../../../../foundation/catalog/core/verdict.ts';
+import { abilitiesOf } from '../../../../foundation/hosts/core/host-abilities.ts';
 import { activeMember } from '../../../../foundation/hosts/core/members.ts';
 import { outsidePauseOf, resumedAtMs } from '../../../../foundation/hosts/core/outside-pause.ts';
 import { hashHex } from '../../../../foundation/lib/core/hash.ts';
@@ -101,7 +102,7 @@ function refuseHost(view: CatalogView, stack: string | undefined, host: string):
     .find(({ name, hostId }) => name === host && activeMember(view, hostId as HostId).ok);
   if (member === undefined)
     return refuseField('not-found', '/hostPaths', msg('access.not-found', { kind: 'host', name: host }));
-  if (!member.worker) return undefined;
+  if (abilitiesOf(member).canRunDataTasks) return undefined;
   return refuseField('invalid-request', '/hostPaths', msg('worker-data.host-path', { host }));
 }
 
