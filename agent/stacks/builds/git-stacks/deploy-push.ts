@@ -11,7 +11,7 @@ import type { StepOptions } from '../../../foundation/operations/steps.ts';
 import { NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { isOfHead } from '../../deploys/core/history.ts';
-import { deployIdOf, holdOf, pushesOf } from '../../deploys/core/push-states.ts';
+import { deployIdOf, holdOf, PUSH_STEPS, pushesOf } from '../../deploys/core/push-states.ts';
 import { pushActor } from './core/push-rights.ts';
 import { OUTAGE_CODES, pushOperation, shortCommit } from './core/pushes.ts';
 import type { GitStacksDeps } from './deps.ts';
@@ -42,9 +42,9 @@ export const deployPush = (deps: GitStacksDeps): OperationKind =>
       op.undo('cancel-builds', (step) => push.cancelBuilds(step));
       for (let plans = 0; plans < PLAN_ATTEMPTS_MAX; plans++) {
         const next = await op.step(nameOf('plan-commit'), (step) => push.plan(step), duringOutages(deps.clock));
-        if (next === 'build') await op.step(nameOf('build-commit'), (step) => push.waitForBuilds(step));
+        if (next === 'build') await op.step(nameOf(PUSH_STEPS.build), (step) => push.waitForBuilds(step));
         if (next === 'wait') await op.step(nameOf('queue-commit'), (step) => push.waitForStack(step));
-        if (next === 'confirm') await op.step(nameOf('confirm-commit'), (step) => push.waitForMember(step));
+        if (next === 'confirm') await op.step(nameOf(PUSH_STEPS.confirm), (step) => push.waitForMember(step));
         if (next !== 'deploy') continue;
         // The stack's operation has the point of no return, so the step passes a cancellation on to it.
         if (await op.step(nameOf('deploy-commit'), (step) => push.deploy(step), { isUninterruptible: true })) return;

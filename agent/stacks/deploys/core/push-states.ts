@@ -35,16 +35,25 @@ export const isOpen = ({ state }: DeployRecord): boolean =>
 export const deployIdOf = (operation: OperationRecord | undefined): OperationId | undefined =>
   operation?.kind === 'push' ? operation.steps.flatMap(({ operationIds = [] }) => operationIds)[0] : undefined;
 
+/**
+ * The steps that give a push its state. This module presents that state, so it names them, and the operation of a push takes the names
+ * from here. They are stored in operations, and must not change.
+ */
+export const PUSH_STEPS = { build: 'build-commit', confirm: 'confirm-commit' } as const satisfies Record<
+  string,
+  StepName
+>;
+
 const hasVerb = ({ path: [name = ''] }: StepRecord, verb: StepName): boolean => name.startsWith(`${verb} `);
 
 /** Returns the state of a push that has not ended, and what it waits for. */
 function progressOf({ steps, paused }: SequentialRecord): { state: Push['state']; reason?: Detail | undefined } {
   if (paused !== undefined) return { state: 'waiting', reason: paused };
-  const wait = steps.findLast((step) => hasVerb(step, 'build-commit') || hasVerb(step, 'confirm-commit'));
+  const wait = steps.findLast((step) => hasVerb(step, PUSH_STEPS.build) || hasVerb(step, PUSH_STEPS.confirm));
   // The push lists its builds, and a confirmation ends a moment before its step does.
   const { detail, codedDetail } = steps.find((step) => step.state === 'waiting' && step !== wait) ?? {};
   const reason = detail === undefined ? undefined : { detail, ...(codedDetail && { codedDetail }) };
-  return { state: wait && hasVerb(wait, 'build-commit') ? 'building' : 'queued', reason };
+  return { state: wait && hasVerb(wait, PUSH_STEPS.build) ? 'building' : 'queued', reason };
 }
 
 /** Returns a stored deploy with the state of its operation. Once its result is stored, that applies. */
