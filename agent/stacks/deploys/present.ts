@@ -128,14 +128,11 @@ export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
   const databaseHealths = databases.map((app) => platform.appHealth(app).health);
   const running = runningOperationOf(records, stack);
   const current = deploys?.isRemoved && running === undefined ? undefined : deploys;
-  const isEmpty = records.list(appRecords.prefix(stack)).length === 0;
   const history = presentDeploys(records, stack);
   const last = history.find(({ undoneBy }) => undoneBy === history[0]?.number) ?? history[0];
   const deploy = history.find(({ operationId = '' }) => operationId === current?.retained.at(-1));
-  const hasFailed = current?.isIncomplete || deploy?.state === 'failed';
-  const idle = hasFailed ? 'failed' : isEmpty ? 'empty' : 'deployed';
+  const hasFailed = current?.isIncomplete === true || deploy?.state === 'failed';
   const bin = presentBin(records, record);
-  const settled = bin ? 'in-bin' : record.stop || running ? 'deploying' : idle;
   return withGit(records, {
     ...fields,
     ...(bin && { bin }),
@@ -144,9 +141,18 @@ export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
     ...(current?.expiresAt && { expiresAt: current.expiresAt }),
     ...(last && { lastDeploy: last.state }),
     health: stackHealthOf(apps, databaseHealths),
-    status: running?.kind === 'stack-remove' ? 'removing' : settled,
+    status: statusOf(records, record, hasFailed),
     // Only the URLs of routes count for its health.
     apps: apps.map((app) => ({ ...app, urls: [...app.urls, ...hostUrlsOf(deps, stack, app.name)] })),
     hasSource: current?.sourceDigest !== undefined,
   });
+}
+
+function statusOf(view: CatalogView, { name, stop }: StackRecord, hasFailed: boolean): Stack['status'] {
+  const running = runningOperationOf(view, name);
+  if (running?.kind === 'stack-remove') return 'removing';
+  if (stop?.bin) return 'in-bin';
+  if (stop || running) return 'deploying';
+  if (hasFailed) return 'failed';
+  return view.list(appRecords.prefix(name)).length === 0 ? 'empty' : 'deployed';
 }

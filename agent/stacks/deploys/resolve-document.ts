@@ -44,7 +44,8 @@ export function deployedVersion({ records }: StacksDeps, stack: string, name: st
  * Returns the deployed version if its digests should be kept. As in Docker Compose, an upstream tag is looked up again only on
  * request, while an image that was pushed to the mesh counts as local.
  */
-function versionToKeep(version: Version | undefined) {
+function versionToKeep(version: Version | undefined, isPullRequested: boolean | undefined) {
+  if (isPullRequested) return undefined;
   return /^[^/@]*[.:]/.test(version?.resolvedImage ?? '') ? version : undefined;
 }
 
@@ -105,7 +106,7 @@ export async function resolveDocument(
     const app = pinned?.app ?? declared;
     if (fromAllContainers(app.spec, ({ image }) => [image]).some((image) => unbuilt.includes(image)))
       return { ...withSecretsLabel(deps, stack, app, document), images: {} };
-    const kept = pinned ? deployed : request.pull || app.pull ? undefined : versionToKeep(deployed);
+    const kept = pinned ? deployed : versionToKeep(deployed, request.pull || app.pull);
     const images = await limiter
       .run(() => resolveSpec(deps.platform, { spec: pinned?.lookup ?? app.spec }, { actor, stack, signal }, kept))
       .catch((error: unknown) => {

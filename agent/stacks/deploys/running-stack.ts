@@ -92,11 +92,9 @@ export function readRunningStack(deps: StacksDeps, stack: string, isEmpty = fals
   if (deploy === undefined && !hasOwnApps && !isEmpty)
     throw new ShoalError('not-found', msg('stacks.no-good-deploy', { stack }));
   const changes = deploy && readChanges(deps, stack, deploy.operationId);
-  const document: PinnedDocument = changes
-    ? withoutAdopted(records, stack, declaredDocumentOf(changes)).document
-    : isEmpty
-      ? { apps: [] }
-      : documentOfApps(records, stack);
+  let document: PinnedDocument = { apps: [] };
+  if (changes) document = withoutAdopted(records, stack, declaredDocumentOf(changes)).document;
+  else if (!isEmpty) document = documentOfApps(records, stack);
   const input = {
     ...reviewInputOf(deps, stack),
     readFile: (app: string, sha256: string) => readAppFile(deps, stack, app, sha256),

@@ -102,12 +102,15 @@ export function checkDatabaseNames(
 
 /** Returns the part of a database that a stack's command would change. The database was then created after the plan. */
 export function databasePartOf(view: CatalogView, stack: string, command: Command) {
-  const [part, name] =
-    'app' in command
-      ? ['app' as const, command.app]
-      : 'volume' in command
-        ? ['volume' as const, command.volume]
-        : ['secret' as const, 'secret' in command ? command.secret : undefined];
-  const database = name && databaseOf(view, stack, part, name);
-  return database ? { name, database } : undefined;
+  const target = targetOf(command);
+  if (!target?.name) return undefined;
+  const database = databaseOf(view, stack, target.part, target.name);
+  return database ? { name: target.name, database } : undefined;
+}
+
+function targetOf(command: Command): { readonly part: Part; readonly name: string | undefined } | undefined {
+  if ('app' in command) return { part: 'app', name: command.app };
+  if ('volume' in command) return { part: 'volume', name: command.volume };
+  if ('secret' in command) return { part: 'secret', name: command.secret };
+  return undefined;
 }

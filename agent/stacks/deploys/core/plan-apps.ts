@@ -7,7 +7,7 @@ import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts'
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { mapExtras } from '../../../../protocol/workloads/extra-containers.ts';
 import { isActive } from '../../../../protocol/workloads/run-state.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import type { Accepted, CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { checkSharing } from '../../../storage/volumes/core/sharing.ts';
 import { checkAttachments } from '../../../traffic/network/core/check-attachments.ts';
@@ -109,19 +109,12 @@ const sleepChange = (wantedMs = 0, currentMs = 0) => wantedMs + currentMs > 0 &&
 
 /** Deploys an app in the draft. Returns undefined if that is refused. */
 export function draftApp(draft: Draft, stack: string, definition: PinnedApp): DraftedApp | undefined {
-  const { name, spec, canary, traffic } = definition;
+  const { name, spec } = definition;
   const old = readApp(draft.view, stack, name);
   const plain = commandOf(stack, definition, old);
-  const deploymentOf = (app: App | undefined) => app?.deployments.find(({ cluster }) => cluster === plain.cluster);
-  const oldDeployment = deploymentOf(old);
-  const isRecreated =
-    old !== undefined &&
-    (old.state === 'deleting' || modeOf(old) !== plain.mode || (old.deployments.length > 0 && !oldDeployment));
+  const isRecreated = old !== undefined && needsRecreation(old, plain);
   if (isRecreated) dropApp(draft, stack, name);
-  const withCanary = { ...plain, ...(canary && { canary }), ...(traffic && { traffic }) };
-  const tried = canary && draft.decide({ ...withCanary, spec });
-  // A canary applies only when there is an older version to compare it with.
-  const deploy = tried?.ok === false && tried.codedDetail.code === 'apps.nothing-to-roll-out' ? plain : withCanary;
+  const deploy = withCanary(draft, plain, definition);
   const command = { ...deploy, spec };
   const verdict = draft.apply(command, definition, (view) => {
     checkSecretsExist(view, stack, spec);
@@ -129,22 +122,47 @@ export function draftApp(draft: Draft, stack: string, definition: PinnedApp): Dr
     checkSharing(view, command);
   });
   const app = readApp(draft.view, stack, name);
-  const deployment = deploymentOf(app);
+  const deployment = app && deploymentIn(app, plain.cluster);
   const version = app && deployment && readVersion(draft.view, app, deployment.version);
   if (verdict === undefined || app === undefined || deployment === undefined || version === undefined) return undefined;
-  const startsRun =
-    app.mode === 'job' &&
-    verdict.operation !== undefined &&
-    isAppOperation(verdict.operation) &&
-    verdict.operation.replicas === 1;
-  const isSame =
-    old &&
-    oldDeployment?.version === version.number &&
-    canonicalJson(settingsOf(old, oldDeployment)) === canonicalJson(settingsOf(app, deployment));
-  const change =
-    old === undefined ? 'create' : isRecreated ? 'recreate' : isSame && !startsRun ? 'unchanged' : 'update';
-  return { definition, deploy, change, app, deployment, version };
+
+  const drafted = { definition, deploy, app, deployment, version };
+  if (old === undefined) return { ...drafted, change: 'create' };
+  if (isRecreated) return { ...drafted, change: 'recreate' };
+  const isUnchanged = isSameDeployment(old, app, deployment) && !startsRun(app, verdict);
+  return { ...drafted, change: isUnchanged ? 'unchanged' : 'update' };
 }
+
+const deploymentIn = (app: App, cluster: Deploy['cluster']): Deployment | undefined =>
+  app.deployments.find((each) => each.cluster === cluster);
+
+/** Checks whether an app must be deleted and created again. An update cannot change its mode or its cluster, or stop its deletion. */
+function needsRecreation(old: App, { mode, cluster }: Omit<Deploy, 'spec'>): boolean {
+  const changesCluster = old.deployments.length > 0 && deploymentIn(old, cluster) === undefined;
+  return old.state === 'deleting' || modeOf(old) !== mode || changesCluster;
+}
+
+/** Adds an app's canary and traffic settings to its deploy. A canary applies only when there is an older version to compare it with. */
+function withCanary(
+  draft: Draft,
+  plain: Omit<Deploy, 'spec'>,
+  { spec, canary, traffic }: PinnedApp,
+): Omit<Deploy, 'spec'> {
+  const deploy = { ...plain, ...(canary && { canary }), ...(traffic && { traffic }) };
+  const tried = canary && draft.decide({ ...deploy, spec });
+  return tried?.ok === false && tried.codedDetail.code === 'apps.nothing-to-roll-out' ? plain : deploy;
+}
+
+/** Checks whether a deployment has the version and the settings that it had before. */
+function isSameDeployment(old: App, app: App, deployment: Deployment): boolean {
+  const before = deploymentIn(old, deployment.cluster);
+  if (before?.version !== deployment.version) return false;
+  return canonicalJson(settingsOf(old, before)) === canonicalJson(settingsOf(app, deployment));
+}
+
+/** Checks whether a deploy runs a job, which it can do although nothing has changed. */
+const startsRun = ({ mode }: App, { operation }: Accepted): boolean =>
+  mode === 'job' && operation !== undefined && isAppOperation(operation) && operation.replicas === 1;
 
 /** Leaves the replica count and the autoscaling policy out of a command if the deploy changes neither. Users can then scale meanwhile. */
 export function withoutKeptScaling(

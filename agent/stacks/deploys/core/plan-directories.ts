@@ -88,44 +88,59 @@ function review(draft: Draft, { stack, comparisons, isRollback }: DirectoriesInp
 
 /** Plans what a deploy copies to existing volumes. The returned document says what each volume holds afterwards. */
 export function draftDirectories(draft: Draft, input: DirectoriesInput, written: WrittenFiles) {
-  const { stack, overwrite = [] } = input;
+  const { stack, document } = input;
+  const unlisted = reportUnlisted(draft, input);
+  const { commands, undo, seeds, skipped } = draftUpdates(draft, input);
+  const outdated = new Set([...unlisted, ...skipped]);
+  const nested = nestMounts(draft, stack, document, outdated, written);
+  checkOverwrites(draft, input, nested);
+  const volumes = nested.volumes?.map((volume) => resultOf(draft.view, input, volume, outdated.has(volume.name)));
+  const apps = nested.apps.map((app) => withDirectoryLabels(draft.before, { ...input, volumes, outdated }, app));
+  return { document: { ...nested, apps, ...(volumes && { volumes }) }, commands, undo, seeds, outdated };
+}
+
+/** Returns the existing volumes for which the request lists no files. They keep what they have, which is noted for a directory. */
+function reportUnlisted(draft: Draft, { stack, document: { volumes = [] } }: DirectoriesInput): string[] {
+  const unlisted = volumes.filter(({ name, source }) => !source?.listing && currentCopy(draft.view, stack, name));
+  for (const { name: volume, seed, at } of unlisted)
+    if (seed) draft.report('note', msg('stacks.seeded-before', { volume }), at);
+  return unlisted.map(({ name }) => name);
+}
+
+/** Copies each changed directory to its volume. Also lists the volumes that are skipped, and those whose seed is yet to be uploaded. */
+function draftUpdates(draft: Draft, input: DirectoriesInput) {
   const commands: Copy[] = [];
   const undo: Copy[] = [];
   const seeds: string[] = [];
-  const outdated = new Set(
-    (input.document.volumes ?? []).flatMap(({ name, source }) =>
-      !source?.listing && currentCopy(draft.view, stack, name) ? name : [],
-    ),
-  );
-  for (const { name: volume, seed, source, at } of input.document.volumes ?? [])
-    if (seed && !source?.listing && outdated.has(volume))
-      draft.report('note', msg('stacks.seeded-before', { volume }), at);
+  const skipped: string[] = [];
   for (const update of pendingUpdates(draft.view, input)) {
-    const { name: volume, seedId, listing, base, overwrites, hostId: toHostId, at } = update;
-    if (!review(draft, input, update)) outdated.add(volume);
-    else if (seedId === undefined) seeds.push(volume);
+    const { name, seedId, base, at } = update;
+    if (!review(draft, input, update)) skipped.push(name);
+    else if (seedId === undefined) seeds.push(name);
     else {
-      const command: Copy = {
-        kind: 'seed.copy',
-        stack,
-        volume,
-        seed: seedId,
-        toHostId,
-        digest: listing.digest,
-        mode: overwrites ? 'overwrite' : 'update',
-      };
+      const command = copyCommandOf(input.stack, update, seedId);
       if (draft.apply(command, { at })) commands.push(command);
       if (base) undo.push({ ...command, seed: base.id, digest: base.digest, mode: 'update' });
     }
   }
-  const nested = nestMounts(draft, stack, input.document, outdated, written);
-  for (const path of overwrite) {
-    if (!nested.volumes?.some(({ source }) => source?.listing && plain(source.path) === plain(path)))
-      draft.report('error', msg('stacks.directory-unknown', { path }));
-  }
-  const volumes = nested.volumes?.map((volume) => resultOf(draft.view, input, volume, outdated.has(volume.name)));
-  const apps = nested.apps.map((app) => withDirectoryLabels(draft.before, { ...input, volumes, outdated }, app));
-  return { document: { ...nested, apps, ...(volumes && { volumes }) }, commands, undo, seeds, outdated };
+  return { commands, undo, seeds, skipped };
+}
+
+const copyCommandOf = (stack: string, { name, hostId, listing, overwrites }: Update, seed: string): Copy => ({
+  kind: 'seed.copy',
+  stack,
+  volume: name,
+  seed,
+  toHostId: hostId,
+  digest: listing.digest,
+  mode: overwrites ? 'overwrite' : 'update',
+});
+
+/** Reports each path of `--overwrite` that is not a mounted directory of the request. */
+function checkOverwrites(draft: Draft, { overwrite = [] }: DirectoriesInput, { volumes = [] }: PinnedDocument): void {
+  const listed = volumes.flatMap(({ source }) => (source?.listing ? plain(source.path) : []));
+  for (const path of overwrite)
+    if (!listed.includes(plain(path))) draft.report('error', msg('stacks.directory-unknown', { path }));
 }
 
 function resultOf(

@@ -28,6 +28,111 @@ import { loadPromotion } from './promotion.ts';
 import { type LoadedStack, StackLoader } from './stack-loader.ts';
 import { sourceOf } from './stored-source.ts';
 
+// The part of the stage *load* that reads Compose files. It applies a request to the stack's stored source, and loads the result.
+//
+// - The files see only each other. No path on this host is read.
+// - A restricted actor, such as a coding agent, learns nothing about stored values. It gets no comparison with the stored source,
+//   because it could test guesses with that.
+// - The result has no document if the files have errors, or if the image of a `build` section is missing.
+
+/** Loads a request that changes a stack's source. */
+export async function loadRequest(
+  deps: StacksDeps,
+  stack: string,
+  given: PlanRequest,
+  context: PlanContext,
+): Promise<LoadedRequest> {
+  const isRestricted = Boolean(context.actor.restriction);
+  const loader = new StackLoader(deps, stack);
+  const { request, review } = await applyTemplate(loader, given, context);
+  const promoted = request.promote && loadPromotion(loader, request.promote, request.compose ?? {}, context);
+  const loaded = review(promoted?.loaded ?? loader.load(request));
+  const { source, document } = loaded;
+  const moved = isRestricted ? movedValues(loader, request, loaded) : [];
+  // Other notices could quote a part of the value.
+  if (moved.length > 0)
+    return { source, notices: noticeOf('error', moved, (names) => msg('sources.restricted-value', { names })) };
+
+  const unbuilt = loaded.builds.filter((build) => !source.images.some(({ service }) => service === build.service));
+  const missing = request.skipsBuilds ? [] : unbuilt;
+  const notices = [
+    ...loaded.notices.filter((each) => !isAboutAdoptedDirectory(loader, each)),
+    ...missing.map(({ service }) => missingImageError(loader, loaded, service)),
+  ];
+  const facts = {
+    ...factsOf(loaded, unbuilt),
+    ...(promoted && { promotion: promoted.promotion }),
+    ...(!isRestricted && sourceChangesOf(loader, given, loaded)),
+  };
+  if (document === undefined || missing.length > 0) return { source, notices, facts };
+
+  const { changes, stored, saved } = loader;
+  if (changes && !hasFiles(stored)) {
+    const previous = declaredDocumentOf(changes);
+    notices.push(...(await checkLostVariables(loader, request, { ...loaded, document }, previous, context.signal)));
+  }
+  if (!isRestricted) notices.push(...checkIgnoredServices(loader, document));
+  const readDirectory = promoted?.readDirectory ?? directoriesOf(request, loaded);
+  const pinned = pinImages(stored, request, source, document);
+  return {
+    source: { ...pinned.source, foreign: foreignOriginOf(given, stored, source) },
+    notices: [...notices, ...pinned.notices],
+    facts,
+    risks: loaded.risks,
+    readDirectory,
+    document: await withListings(document, request.compose?.directories ?? [], readDirectory),
+    settingsId: saved.id ?? '',
+    pins: [...runningImagesOf(loader, given), ...pinned.pins],
+    unbuilt: [...unbuilt.map(({ image }) => image), ...(request.takeover?.missingImages ?? [])],
+  };
+}
+
+/** Checks whether a notice says that a directory is copied to its volume, although that volume is the adopted directory itself. */
+function isAboutAdoptedDirectory({ deps, stack }: StackLoader, { codedDetail }: StackNotice): boolean {
+  if (codedDetail?.code !== 'mapping.seeded') return false;
+  return currentCopy(deps.records, stack, String(codedDetail.params?.volume))?.directory !== undefined;
+}
+
+/** Returns the error for a service that has no image, or only one that was built with other settings. */
+function missingImageError({ stack, stored }: StackLoader, { project }: LoadedStack, service: string): StackNotice {
+  const isStale = stored.images.some((image) => image.service === service);
+  const message = isStale ? msg('sources.image-stale', { service, stack }) : msg('stacks.build-needs-cli');
+  return notice('error', message, project?.locate(['services', service, 'build']));
+}
+
+/** Returns what the plan tells a client about the files, so that it can build images, ask for variables and offer a route. */
+function factsOf(loaded: LoadedStack, unbuilt: LoadedStack['builds']) {
+  const { unsetVariables } = loaded;
+  return {
+    ...(unbuilt.length > 0 && { builds: unbuilt.map(({ service }) => service) }),
+    ...(unsetVariables.length > 0 && { unsetVariables }),
+    ...suggestRoute(loaded),
+  };
+}
+
+/** Says what a user's request changes in the stored source. A commit is not compared. */
+function sourceChangesOf(loader: StackLoader, { compose, tree }: PlanRequest, { source, document }: LoadedStack) {
+  return document && compose && !tree ? compareSource(loader, source, compose) : {};
+}
+
+/** Returns the images of a promotion or an adoption that replace those in the files, and the source that remembers them. */
+function pinImages(stored: StoredSource, request: PlanRequest, source: StoredSource, document: StackDocument) {
+  const { pull, promote, takeover } = request;
+  const promoted = pull && !promote ? [] : (source.promoted?.images ?? []);
+  const adopted = takeover?.pins ?? keptImagesOf(stored, request, document);
+  const adoptedImages = adopted.filter(({ repository }) => repository !== undefined);
+  const noteOf = ({ app: name, image }: ImagePin) => notice('note', msg('stacks.adopted-image', { name, image }));
+  return {
+    pins: [...promoted, ...adopted],
+    notices: takeover ? [] : adopted.map(noteOf),
+    source: {
+      ...source,
+      promoted: source.promoted && { ...source.promoted, images: promoted },
+      adoptedImages: adoptedImages.length > 0 ? adoptedImages : undefined,
+    },
+  };
+}
+
 /** Returns the content of a directory, unless only a part of it is known. */
 function itemsOf(files: ProjectFiles, directory: string): SeedItem[] | undefined {
   const items: SeedItem[] = [];
@@ -120,82 +225,4 @@ function checkIgnoredServices(loader: StackLoader, document: StackDocument): Sta
     .map(({ name, at }) =>
       notice('warning', msg('databases.service-changed', { name, database: `${stack}/${name}` }), at),
     );
-}
-
-/** Loads a request that changes a stack's source. It reads no path on this host. */
-export async function loadRequest(
-  deps: StacksDeps,
-  stack: string,
-  given: PlanRequest,
-  context: PlanContext,
-): Promise<LoadedRequest> {
-  const loader = new StackLoader(deps, stack);
-  const { request, review } = await applyTemplate(loader, given, context);
-  const { changes, stored, saved } = loader;
-  const promoted = request.promote && loadPromotion(loader, request.promote, request.compose ?? {}, context);
-  const loaded = review(promoted?.loaded ?? loader.load(request));
-  const { source, document, project, unsetVariables } = loaded;
-  const moved = context.actor.restriction ? movedValues(loader, request, loaded) : [];
-  // Other notices could quote a part of the value.
-  if (moved.length > 0)
-    return { source, notices: noticeOf('error', moved, (names) => msg('sources.restricted-value', { names })) };
-  // The loader cannot know that a volume is an adopted directory, to which no deploy copies.
-  const isUntrue = ({ codedDetail: detail }: StackNotice) =>
-    detail?.code === 'mapping.seeded' &&
-    currentCopy(deps.records, stack, String(detail.params?.volume))?.directory !== undefined;
-  const notices = loaded.notices.filter((each) => !isUntrue(each));
-  const unbuilt = loaded.builds.filter((build) => !source.images.some(({ service }) => service === build.service));
-  for (const { service } of request.skipsBuilds ? [] : unbuilt) {
-    const isStale = stored.images.some((image) => image.service === service);
-    const message = isStale ? msg('sources.image-stale', { service, stack }) : msg('stacks.build-needs-cli');
-    notices.push(notice('error', message, project?.locate(['services', service, 'build'])));
-  }
-  const facts = {
-    ...(unbuilt.length > 0 && { builds: unbuilt.map(({ service }) => service) }),
-    ...(unsetVariables.length > 0 && { unsetVariables }),
-    ...(promoted && { promotion: promoted.promotion }),
-    ...suggestRoute(loaded),
-    // A restricted actor could otherwise test guesses of a value.
-    ...(document &&
-      given.compose &&
-      !given.tree &&
-      !context.actor.restriction &&
-      compareSource(loader, source, given.compose)),
-  };
-  if (document === undefined || (unbuilt.length > 0 && !request.skipsBuilds)) return { source, notices, facts };
-  if (changes && !hasFiles(stored))
-    notices.push(
-      ...(await checkLostVariables(
-        loader,
-        request,
-        { ...loaded, document },
-        declaredDocumentOf(changes),
-        context.signal,
-      )),
-    );
-  // A restricted actor could otherwise test guesses of a value.
-  if (!context.actor.restriction) notices.push(...checkIgnoredServices(loader, document));
-  const readDirectory = promoted?.readDirectory ?? directoriesOf(request, loaded);
-  const pins = request.pull && !promoted ? [] : (source.promoted?.images ?? []);
-  const { takeover } = request;
-  const adopted = takeover?.pins ?? keptImagesOf(stored, request, document);
-  const adoptedImages = adopted.filter(({ repository }) => repository !== undefined);
-  for (const { app: name, image } of takeover ? [] : adopted)
-    notices.push(notice('note', msg('stacks.adopted-image', { name, image })));
-  return {
-    source: {
-      ...source,
-      promoted: source.promoted && { ...source.promoted, images: pins },
-      foreign: foreignOriginOf(given, stored, source),
-      adoptedImages: adoptedImages.length > 0 ? adoptedImages : undefined,
-    },
-    notices,
-    facts,
-    risks: loaded.risks,
-    readDirectory,
-    document: await withListings(document, request.compose?.directories ?? [], readDirectory),
-    settingsId: saved.id ?? '',
-    pins: [...runningImagesOf(loader, given), ...pins, ...adopted],
-    unbuilt: [...unbuilt.map(({ image }) => image), ...(takeover?.missingImages ?? [])],
-  };
 }

@@ -38,27 +38,36 @@ export function* openedUrls(view: CatalogView, sides: Record<keyof Sides, readon
   const after = index(sides.after);
   const oldDefault = sides.before.filter((route) => route.default);
   const newDefault = sides.after.filter((route) => route.default);
+  // `*` stands for the names that no route has, which the default route serves.
   for (const site of new Set([...before.keys(), ...after.keys(), '*'])) {
-    const candidates = (routes: typeof before) =>
-      [site, site.replace(/^[^.]+\./, '*.')].flatMap((name) => routes.get(name) ?? []);
-    const olds = (site === '*' ? oldDefault : candidates(before)) ?? [];
+    const olds = site === '*' ? oldDefault : routesOfSite(before, site);
     if (olds.every((route) => policiesOf(route).length === 0)) continue;
-    const news = [...candidates(after), ...(olds[0]?.internal ? [] : (newDefault ?? []))];
-    if (isSame(olds, news.slice(0, olds.length)) && candidates(after).length <= olds.length) continue;
-    const paths = [...olds, ...news].flatMap((route) => [route.path ?? '', ...policiesOf(route).map(policyPathOf)]);
-    for (const path of new Set(paths)) {
-      const serving = (routes: readonly RouteRecord[]) =>
-        routes.find((route) => route.protocol === 'http' && isWithin(path, route.path ?? ''));
-      const isPassedThrough = (route: RouteRecord) => route.protocol === 'tls';
-      const old = serving(olds);
-      const next = (olds.some(isPassedThrough) ? undefined : news.find(isPassedThrough)) ?? serving(news);
-      if (old === undefined || next === undefined) continue;
-      const terms = covering(policiesOf(next), path);
-      const rules = weakenedRules(covering(policiesOf(old), path), terms);
-      const params = { route: formatRoute(old), path: path || '/', rules };
-      if (rules.length > 0)
-        yield { ...loosened, app: old.app, terms, message: msg('overrides.access-loosened', params) };
-    }
+    const named = routesOfSite(after, site);
+    const news = olds[0]?.internal ? named : [...named, ...newDefault];
+    const isUnchanged = isSame(olds, news.slice(0, olds.length)) && named.length <= olds.length;
+    if (!isUnchanged) yield* openedPaths(olds, news);
+  }
+}
+
+/** Lists the routes that can serve a site, in the order in which they are tried: its own, and then those of its wildcard. */
+const routesOfSite = (bySite: ReadonlyMap<string, readonly RouteRecord[]>, site: string): RouteRecord[] =>
+  [site, site.replace(/^[^.]+\./, '*.')].flatMap((name) => bySite.get(name) ?? []);
+
+/** Compares the rules of one site before and after, at each path where a route or a policy begins. */
+function* openedPaths(olds: readonly RouteRecord[], news: readonly RouteRecord[]): Generator<Risk> {
+  const paths = [...olds, ...news].flatMap((route) => [route.path ?? '', ...policiesOf(route).map(policyPathOf)]);
+  // A new route that passes TLS through takes all requests of the site.
+  const isPassedThrough = (route: RouteRecord) => route.protocol === 'tls';
+  const passthrough = olds.some(isPassedThrough) ? undefined : news.find(isPassedThrough);
+  for (const path of new Set(paths)) {
+    const isServing = (route: RouteRecord) => route.protocol === 'http' && isWithin(path, route.path ?? '');
+    const old = olds.find(isServing);
+    const next = passthrough ?? news.find(isServing);
+    if (old === undefined || next === undefined) continue;
+    const terms = covering(policiesOf(next), path);
+    const rules = weakenedRules(covering(policiesOf(old), path), terms);
+    const params = { route: formatRoute(old), path: path || '/', rules };
+    if (rules.length > 0) yield { ...loosened, app: old.app, terms, message: msg('overrides.access-loosened', params) };
   }
 }
 

@@ -62,8 +62,13 @@ export function compareFiles(from: StackSource, to: StackSource, current: StackS
     );
     return {
       path,
-      change: before === undefined ? 'added' : after === undefined ? 'removed' : 'changed',
+      change: fileChangeOf(before, after),
       ...(!isHidden && { fromBase64: String(before ?? ''), toBase64: String(after ?? '') }),
     };
   });
+}
+
+function fileChangeOf(before: unknown, after: unknown): FileChange['change'] {
+  if (before === undefined) return 'added';
+  return after === undefined ? 'removed' : 'changed';
 }

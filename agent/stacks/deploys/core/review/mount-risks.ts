@@ -78,33 +78,39 @@ export function* mountRisks(
     const successor = sides.after.get(name);
     const olds = storageOf(before, app, oldPins);
     const news = successor ? storageOf(view, successor, pins) : [];
-    for (const old of olds) {
-      const { source, target, volume } = old;
-      if (source === undefined) continue;
-      const hasData = volume === undefined || withData.includes(volume);
+    for (const old of olds.filter(keepsData)) {
+      const hasData = old.volume === undefined || withData.includes(old.volume);
       const risk = { app: name, hasData, blocksPush: hasData, needsConfirmation: true };
-      const params = { name, source, target };
-      const next = news.find((each) => each.target === target);
-      if (next?.source === undefined)
-        yield { ...risk, kind: 'mount-removed', message: msg('overrides.mount-removed', params) };
-      else if (next.source !== source)
-        yield {
-          ...risk,
-          kind: 'mount-replaced',
-          message: msg('overrides.mount-replaced', { ...params, next: next.source }),
-        };
-      else if (!hasSameData(old, next))
-        yield { ...risk, kind: 'mount-replaced', message: msg('overrides.mount-regrouped', params) };
-      for (const { target: path, source: other } of next && hasData ? news : []) {
-        const isNewBelow = isWithin(path, target) && olds.every((each) => each.target !== path);
-        if (isNewBelow && other !== source + path.slice(target.length))
-          yield {
-            ...risk,
-            kind: 'mount-replaced',
-            needsConfirmation: false,
-            message: msg('overrides.mount-hidden', { name, source, path }),
-          };
+      const next = news.find(({ target }) => target === old.target);
+      const loss = lossOf(name, old, next);
+      if (loss) yield { ...risk, ...loss };
+      if (next === undefined || !hasData) continue;
+      for (const path of hiddenPathsOf(old, olds, news)) {
+        const message = msg('overrides.mount-hidden', { name, source: old.source, path });
+        yield { ...risk, kind: 'mount-replaced', needsConfirmation: false, message };
       }
     }
   }
+}
+
+type DataStorage = Storage & { readonly source: string };
+
+const keepsData = (storage: Storage): storage is DataStorage => storage.source !== undefined;
+
+/** Says how an app loses the data of a mount, if the next mount at the same path does not have it. */
+function lossOf(name: string, old: DataStorage, next: Storage | undefined): Pick<Risk, 'kind' | 'message'> | undefined {
+  const params = { name, source: old.source, target: old.target };
+  if (next?.source === undefined) return { kind: 'mount-removed', message: msg('overrides.mount-removed', params) };
+  if (next.source !== old.source)
+    return { kind: 'mount-replaced', message: msg('overrides.mount-replaced', { ...params, next: next.source }) };
+  if (!hasSameData(old, next)) return { kind: 'mount-replaced', message: msg('overrides.mount-regrouped', params) };
+  return undefined;
+}
+
+/** Lists the new mounts below an old one, such as `/data/cache` below `/data`. One that mounts the same files again hides nothing. */
+function hiddenPathsOf(old: DataStorage, olds: readonly Storage[], news: readonly Storage[]): string[] {
+  return news
+    .filter(({ target }) => isWithin(target, old.target) && olds.every((each) => each.target !== target))
+    .filter(({ target, source }) => source !== old.source + target.slice(old.target.length))
+    .map(({ target }) => target);
 }

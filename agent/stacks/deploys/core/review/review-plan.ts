@@ -77,9 +77,14 @@ function outcomesOf({ baseline, after }: Reviewed, drift: Drift | undefined) {
     const from = valueAt(baseline.declared, override.path);
     if (isSame(from, override.to)) return [];
     const isKept = isSame(valueAt(after, override.path), override.to);
-    const outcome = drift?.wanted.includes(override) ? (isKept ? 'kept' : 'replaced') : 'reset';
-    return { ...override, from, outcome } as const;
+    return { ...override, from, outcome: outcomeOf(drift?.wanted.includes(override) === true, isKept) };
   });
+}
+
+/** An override that the user has not reset is still replaced if the new source changes the same field. */
+function outcomeOf(isWanted: boolean, isKept: boolean): 'reset' | 'kept' | 'replaced' {
+  if (!isWanted) return 'reset';
+  return isKept ? 'kept' : 'replaced';
 }
 
 function reportOutcomes(
