@@ -74,10 +74,10 @@ export const publicFiles: Readonly<Record<string, string>> = {
     'seeds archive-store encryption core/allowed-hosts core/archives-of core/drop-writes core/kept-archives core/seeds',
   'stacks/deploys': `deps data-operations deploy-stack core/operation-types git-records trigger-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
     source/stored-source source/plan-request source/stack-loader core/draft core/history core/push-states stack-step core/progress
-    resolve-document stack-planner core/inventory core/linked-variables core/release-command-jobs core/stack-actor
+    resolve-document plan/plan-deploy plan/draft-deploy plan/check-plan core/inventory core/linked-variables core/release-command-jobs core/stack-actor
     present running-stack core/review/access-risks source/apply-template core/change-set core/fork-changes core/fork-document
     core/database-servers core/plan-objects core/plan-apps core/review/mask
-    core/preview-document deploy-app stop-stack last-output core/plan-stack core/route-changes
+    core/preview-document deploy-app stop-stack last-output core/draft-apps core/start-deploy core/route-changes
     core/bin core/database-parts core/dependencies core/overrides/baselines core/plan-routes core/stack-data delete-parts`,
   'storage/standbys': 'core/sets',
   'tenancy/quotas': 'core/admission',

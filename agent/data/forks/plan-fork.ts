@@ -15,11 +15,12 @@ import { inventoryOf } from '../../stacks/deploys/core/inventory.ts';
 import { releaseCommandJobOf } from '../../stacks/deploys/core/release-command-jobs.ts';
 import { actingFor } from '../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
+import { checkApproved, invalid, isError } from '../../stacks/deploys/plan/check-plan.ts';
+import { draftDeploy } from '../../stacks/deploys/plan/draft-deploy.ts';
 import { describeApp } from '../../stacks/deploys/present.ts';
 import { keyedHash } from '../../stacks/deploys/resolve-document.ts';
 import { readRunningStack, recreationIn } from '../../stacks/deploys/running-stack.ts';
 import { summaryOf } from '../../stacks/deploys/source/stored-source.ts';
-import { checkApproved, invalid, isError, StackPlanner } from '../../stacks/deploys/stack-planner.ts';
 import { encodeChanges } from '../../stacks/deploys/stored-changes.ts';
 import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
@@ -216,11 +217,13 @@ export async function planFork(
     companions,
     ...(healthyDeadlineMs && { healthyDeadlineMs }),
   };
-  const { draft, changes, steps, inventory, hosts } = await new StackPlanner(own).draft(
+  const drafted = await draftDeploy(
+    own,
     { stack, options: request, source: definition.source, inheritedNeeds: running.acceptedNeeds },
     definition.document,
     { ...context, actor },
   );
+  const { draft, changes, inventory, hosts } = drafted;
   const apps = [...companions.map(({ app }) => app.name), ...names].flatMap((name) => {
     const app = describeApp(deps, draft.view, stack, name);
     return app ? { ...app, change: 'create' as const } : [];
@@ -240,7 +243,7 @@ export async function planFork(
       const summary = summaryOf(deps, definition.source, undefined);
       const fork = { ...copy, objects: [...prerequisites, ...databases.objects], settings };
       const content = encodeChanges(deps, stack, { ...changes, source: definition.source, fork });
-      return { content, apps: steps, inventory, ...(summary && { source: summary }) };
+      return { content, apps: drafted.apps, inventory, ...(summary && { source: summary }) };
     }
     const { forDatabases } = copied.filter;
     const objects = [

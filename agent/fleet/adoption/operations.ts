@@ -13,7 +13,7 @@ import { defineOperation, type OperationKind } from '../../foundation/operations
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { stackOperationType } from '../../stacks/deploys/core/operation-types.ts';
-import { performDeploy, planDeploy, stackSequence } from '../../stacks/deploys/deploy-stack.ts';
+import { deployStepsOf, performDeploy, stackSequence } from '../../stacks/deploys/deploy-stack.ts';
 import { adoptedProjectRecords } from '../../stacks/deploys/records.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
@@ -83,7 +83,7 @@ export function defineAdoptionOperations(
       'pull-images',
       'adopt-volumes',
       'stop-old-containers',
-      ...planDeploy(input),
+      ...deployStepsOf(input),
       'measure-downtime',
     ],
     async run(op) {

@@ -7,8 +7,8 @@ import type { AdoptedVolume, AdoptionPlan, AdoptionRequest } from '../../../prot
 import type { Host } from '../../../protocol/schemas/foundation/host.ts';
 import { DEFAULT_RESERVATION_BYTES } from '../../../protocol/workloads/memory.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
+import { planDeploy } from '../../stacks/deploys/plan/plan-deploy.ts';
 import type { Takeover } from '../../stacks/deploys/source/plan-request.ts';
-import { StackPlanner } from '../../stacks/deploys/stack-planner.ts';
 import { networkRecords } from '../../traffic/network/records.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
 import { resolveImage } from '../../workloads/apps/routes/resolve-image.ts';
@@ -57,18 +57,15 @@ export async function planAdoption(deps: AdoptionDeps, stack: string, request: A
     ...(healthyDeadlineMs && { healthyDeadlineMs }),
     ...(acceptedRisks && { acceptedRisks }),
   };
-  const { plan, command } = await new StackPlanner(deps).prepare(
-    stack,
-    { ...options, compose, takeover, skipsBuilds: true },
-    context,
-  );
-  const { apps, notices, risks = [] } = plan;
+  const deployRequest = { ...options, compose, takeover, skipsBuilds: true };
+  const planned = await planDeploy(deps, stack, { kind: 'request', request: deployRequest }, context);
+  const { apps, notices, risks = [] } = await planned.describe();
   return {
     plan: { apps, notices, risks, missingImages } satisfies AdoptionPlan,
     async command(): Promise<CommandOf<'adoption.start'>> {
       if (missingImages.length > 0)
         throw new ShoalError('image-not-found', msg('adoption.images-missing', { names: missingImages }));
-      const { stack: _, content, digest, apps: changes, inventory, basedOn, source } = await command();
+      const { stack: _, content, digest, apps: changes, inventory, basedOn, source } = await planned.command();
       const deploy = { stack, content, digest, apps: changes, inventory, ...(basedOn && { basedOn }) };
       return { kind: 'adoption.start', ...deploy, ...(source && { source }), adoption: { ...place, volumes } };
     },

@@ -4,7 +4,8 @@ import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { removeStack, undeleteStack } from './core/bin.ts';
-import { deployStack, saveSettings } from './core/stacks.ts';
+import { saveSettings } from './core/stacks.ts';
+import { startDeploy } from './core/start-deploy.ts';
 import { settingsRecords } from './records.ts';
 
 interface OnStack {
@@ -20,7 +21,7 @@ const onStack = {
 export const stackCommands = [
   defineCommand('stack.deploy', {
     ...onStack,
-    decide: deployStack,
+    decide: startDeploy,
     event: ({ stack, rollbackTo }) => ({
       kind: 'stack.deploy',
       message: msg(rollbackTo ? 'operation-kinds.stack-rollback' : 'operation-kinds.stack-deploy', { stack }),

@@ -11,11 +11,12 @@ import { hasSettings, previewParentOf } from '../../workloads/apps/core/stacks.t
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { ChangeSet } from './core/change-set.ts';
 import { pausesOnFailure } from './core/crashes.ts';
+import { finishWrites } from './core/finish-writes.ts';
 import { storedDeploysOf } from './core/history.ts';
 import { asStackRun } from './core/operation-types.ts';
 import { removedAppsOf } from './core/progress.ts';
 import { operationActor } from './core/stack-actor.ts';
-import { finishWrites, isCurrent } from './core/stacks.ts';
+import { isCurrent } from './core/stacks.ts';
 import { restoreAdviceOf } from './data-operations.ts';
 import { cleanUp, deleteApps, inTurn, objectDeletionsOf } from './delete-parts.ts';
 import { addRoutes, deployAppStep, lateRoutesOf } from './deploy-app.ts';
@@ -30,7 +31,7 @@ import { addUndoSteps, outcomeOfUndo } from './undo-deploy.ts';
 import { crashOf } from './watch-deploys.ts';
 
 /** Lists the steps that every user of a deploy expects. The others exist only if they have something to do. */
-export function planDeploy({ apps, copiesData }: StackInput): StepName[] {
+export function deployStepsOf({ apps, copiesData }: StackInput): StepName[] {
   const ofApps = apps.flatMap(({ name, change, hasReleaseCommand }): StepName[] => {
     if (change === 'remove') return [`delete-app ${name}`];
     return hasReleaseCommand ? [`release-command ${name}`, `deploy ${name}`] : [`deploy ${name}`];
@@ -48,7 +49,7 @@ export const stackSequence = (deps: StacksDeps) => ({
     !deps.cipher.lacksKeyFor(deps.records.get(chunkRecords.key(stack, id, 0))?.text ?? ''),
 });
 
-/** Performs the change set of a deploy, a rollback, a fork or an adoption. `begin` runs its first steps. */
+/** The stage *perform*: sends the change set of a deploy, a rollback, a fork or an adoption. `begin` runs its first steps. */
 export async function performDeploy(
   deps: StacksDeps,
   op: Op<StackInput>,

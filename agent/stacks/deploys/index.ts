@@ -20,14 +20,15 @@ import { stackCommands } from './commands.ts';
 import type { StackKind } from './core/operation-types.ts';
 import { asStackRun, stackOperationType } from './core/operation-types.ts';
 import { othersOf } from './core/others.ts';
-import { performDeploy, planDeploy, stackSequence } from './deploy-stack.ts';
+import { deployStepsOf, performDeploy, stackSequence } from './deploy-stack.ts';
 import type { DeploysModuleDeps, StacksDeps } from './deps.ts';
 import { knownValuesOf, maskOutput } from './known-values.ts';
 import { diffDeploy, diffStacks, listOverrides } from './overrides.ts';
+import { planDeploy } from './plan/plan-deploy.ts';
 import { dependenciesOf, presentDeploys, presentStack } from './present.ts';
 import { findWaitingExpiries } from './problems.ts';
 import { chunkRecords, settingsRecords } from './records.ts';
-import { needsConfirmation, performRemoval, planRemoval, retryRemoval } from './remove-stack.ts';
+import { needsConfirmation, performRemoval, removalStepsOf, retryRemoval } from './remove-stack.ts';
 import { retainedImages } from './retained-images.ts';
 import { reviewCommand, reviewedCommands } from './review-command.ts';
 import { stackRoutes } from './routes.ts';
@@ -35,7 +36,6 @@ import { exportSource, settingsCommand } from './source/load-stack.ts';
 import { sourceRoutes } from './source/routes.ts';
 import { readableChanges } from './source/stored-source.ts';
 import { defineStackCleanup } from './stack-controllers.ts';
-import { StackPlanner } from './stack-planner.ts';
 import { watchDeploys } from './watch-deploys.ts';
 
 export const deploysModule = {
@@ -63,9 +63,8 @@ export const deploysModule = {
 /** Creates the services that plan stacks and deploy them in dependency order. */
 export function createDeploysModule(base: DeploysModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
-  const planner = new StackPlanner(deps);
   defineStackCleanup(deps);
-  watchDeploys(deps, planner);
+  watchDeploys(deps);
   const api: StacksApi = {
     stacks: {
       list: (isInBin = false) =>
@@ -81,16 +80,28 @@ export function createDeploysModule(base: DeploysModuleDeps) {
         return stored && { item: { ...presentStack(deps, stored.value), ...details }, revision: stored.revision };
       },
       idOf: (name) => stackIdOf(deps.records, name),
-      plan: (...args) => planner.plan(...args),
-      deployCommand: (...args) => planner.deployCommand(...args),
+      async plan(name, request, context) {
+        const planned = await planDeploy(deps, name, { kind: 'request', request }, context);
+        return planned.describe();
+      },
+      async deployCommand(name, request, context) {
+        const planned = await planDeploy(deps, name, { kind: 'request', request }, context);
+        return planned.command();
+      },
       source: (...args) => exportSource(deps, ...args),
       settingsCommand: (...args) => settingsCommand(deps, ...args),
       knownValues: (name) => knownValuesOf(deps, name),
       overrides: (name) => listOverrides(deps, name),
       compare: (...args) => diffStacks(deps, ...args),
       diffDeploy: (...args) => diffDeploy(deps, ...args),
-      planRollback: (...args) => planner.planRollback(...args),
-      rollbackCommand: (...args) => planner.rollbackCommand(...args),
+      async planRollback(name, to, context) {
+        const planned = await planDeploy(deps, name, { kind: 'rollback', to }, context);
+        return planned.describe();
+      },
+      async rollbackCommand(name, to, context, options) {
+        const planned = await planDeploy(deps, name, { kind: 'rollback', to, options }, context);
+        return planned.command();
+      },
     },
   };
   const dependenciesOfApp = (stack: string, app: string): readonly string[] =>
@@ -107,10 +118,10 @@ export function createDeploysModule(base: DeploysModuleDeps) {
     outputMask: (stack, message) => maskOutput(deps, stack, message),
     timedProblemCheck: findWaitingExpiries,
     retainedImages: retainedImages(deps),
-    deploy: defineStackOperation(deps, planner, 'stack-deploy'),
-    rollback: defineStackOperation(deps, planner, 'stack-rollback'),
-    fork: defineStackOperation(deps, planner, 'stack-fork'),
-    remove: defineStackOperation(deps, planner, 'stack-remove'),
+    deploy: defineStackOperation(deps, 'stack-deploy'),
+    rollback: defineStackOperation(deps, 'stack-rollback'),
+    fork: defineStackOperation(deps, 'stack-fork'),
+    remove: defineStackOperation(deps, 'stack-remove'),
     bin: binOperation(deps),
     undelete: undeleteOperation(deps),
   };
@@ -118,17 +129,19 @@ export function createDeploysModule(base: DeploysModuleDeps) {
 }
 
 /** Defines one kind of operation on a stack. */
-function defineStackOperation(deps: StacksDeps, planner: StackPlanner, kind: StackKind): OperationKind {
+function defineStackOperation(deps: StacksDeps, kind: StackKind): OperationKind {
   const isRemoval = kind === 'stack-remove';
   return defineOperation<StackInput>(stackOperationType(kind), {
     ...stackSequence(deps),
-    plan: ({ input }) => (isRemoval ? planRemoval(input) : planDeploy(input)),
+    plan: ({ input }) => (isRemoval ? removalStepsOf(input) : deployStepsOf(input)),
     run: (op) => (isRemoval ? performRemoval(deps, op) : performDeploy(deps, op)),
     canRetry: (record) => kind !== 'stack-fork' && !needsConfirmation(asStackRun(record).input),
-    retry(record, context) {
+    async retry(record, context) {
       const operation = asStackRun(record);
       if (kind === 'stack-fork') throw new ShoalError('conflict', msg('forks.cannot-retry'));
-      return isRemoval ? retryRemoval(deps, operation) : planner.retryCommand(operation, context);
+      if (isRemoval) return retryRemoval(deps, operation);
+      const planned = await planDeploy(deps, operation.stack, { kind: 'retry', operation }, context);
+      return planned.command();
     },
   });
 }

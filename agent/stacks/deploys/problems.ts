@@ -1,7 +1,7 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
-import { timeToExpiryMs, waitsForAllMembers } from './core/stacks.ts';
+import { timeToExpiryMs, waitsForAllMembers } from './core/expiry.ts';
 
 /** A host that is away for a shorter time is probably being repaired, and has its own problem. */
 const EXPIRY_WAIT_MS = 24 * 3_600_000;

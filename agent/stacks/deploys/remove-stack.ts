@@ -14,11 +14,12 @@ import { deployStateOf, previewParentOf } from '../../workloads/apps/core/stacks
 import { leaveBin } from './core/bin.ts';
 import type { PinnedDocument } from './core/change-set.ts';
 import { databaseOf } from './core/database-parts.ts';
+import { finishWrites } from './core/finish-writes.ts';
 import { inventoryOf, networksNamedAfter, union, volumesOf } from './core/inventory.ts';
 import type { StackRun } from './core/operation-types.ts';
 import { asStackRun } from './core/operation-types.ts';
 import { DEPLOY_KEY_PREFIX } from './core/push-states.ts';
-import { EPOCH, finishWrites } from './core/stacks.ts';
+import { EPOCH } from './core/stacks.ts';
 import {
   APPS_WITH_OWN_STEP,
   blamingApp,
@@ -35,7 +36,7 @@ import { keptVariableWrites } from './source/stored-source.ts';
 import { onStack, type StackStep } from './stack-step.ts';
 import { readChanges } from './stored-changes.ts';
 
-export function planRemoval({ apps, removesFork, removesOthers }: StackInput): StepName[] {
+export function removalStepsOf({ apps, removesFork, removesOthers }: StackInput): StepName[] {
   const ofApps = apps.slice(0, APPS_WITH_OWN_STEP).map(({ name }): StepName => `delete-app ${name}`);
   const ofDatabases = (removesOthers?.databases ?? []).map((name): StepName => `delete-database ${name}`);
   return [...ofApps, ...(removesFork ? (['delete-fork'] as const) : ofDatabases)];

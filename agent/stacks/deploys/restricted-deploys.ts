@@ -9,9 +9,9 @@ import { covers, linksOf } from '../../traffic/network/core/database-links.ts';
 import { liveSecret } from '../../workloads/secrets/core/usage.ts';
 import type { PinnedDocument } from './core/change-set.ts';
 import type { Draft } from './core/draft.ts';
+import type { DraftedStack } from './core/draft-stack.ts';
 import { inventoryOf, union } from './core/inventory.ts';
 import { otherAppsOf } from './core/others.ts';
-import type { PlannedStack } from './core/plan-stack.ts';
 import type { StacksDeps } from './deps.ts';
 import { stackNeeds } from './extension-points.ts';
 import type { PlanRequest } from './source/plan-request.ts';
@@ -37,11 +37,11 @@ export function refuseRestrictedPlan(
   deps: StacksDeps,
   draft: Draft,
   stack: string,
-  planned: PlannedStack,
+  drafted: DraftedStack,
   actor: Actor,
 ): void {
   const { before: view } = draft;
-  const { document, setup } = planned.changes;
+  const { document, setup } = drafted.changes;
   const current = readableChanges(deps, stack)?.document;
   const { ofDocument, ofStack } = deps.extensions.one(stackNeeds);
   // The result also has what no file declares, such as a route that came as an argument, or an app that a user has added.
@@ -74,7 +74,7 @@ export function refuseRestrictedPlan(
   const errors = [
     ...ofHosts.map((need) => msg('sources.restricted-host-access', { need })),
     ...added.map((need) => msg('sources.restricted-need', { need })),
-    ...planned.review.risks.map((risk) => msg('sources.restricted-risk', { risk: fromDetail(risk) })),
+    ...drafted.review.risks.map((risk) => msg('sources.restricted-risk', { risk: fromDetail(risk) })),
     ...lost.map((name) => msg('sources.restricted-loss', { name })),
   ];
   for (const error of errors) draft.report('error', error);

@@ -8,7 +8,7 @@ import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { settleConflict, settleStop } from './core/conflicts.ts';
-import { timeToExpiryMs, waitsForAllMembers } from './core/stacks.ts';
+import { timeToExpiryMs, waitsForAllMembers } from './core/expiry.ts';
 import type { StacksDeps } from './deps.ts';
 import { chunkRecords } from './records.ts';
 

@@ -10,19 +10,21 @@ import type { Result } from '../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';
+import type { PlanContext } from '../../workloads/apps/api.ts';
 import { REPORT_DELAY_MS } from '../../workloads/apps/core/rollout/probation.ts';
 import { deployStateOf, previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { type Crash, findCrash, pausesOnFailure } from './core/crashes.ts';
-import { currentDeployOf, lastGoodDeployOf, storedDeploysOf, withDeploy } from './core/history.ts';
+import { currentDeployOf, lastGoodDeployOf, originOf, storedDeploysOf, withDeploy } from './core/history.ts';
 import type { StackRun } from './core/operation-types.ts';
 import { deploysOf, resultWrites } from './core/push-states.ts';
 import { operationActor } from './core/stack-actor.ts';
 import { deployStateWrite, runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { versionOverridesOf } from './overrides.ts';
+import { planDeploy } from './plan/plan-deploy.ts';
+import type { DeployCommand } from './plan/stages.ts';
 import { hasHalf } from './stack-controllers.ts';
-import type { StackPlanner } from './stack-planner.ts';
 import { readChanges } from './stored-changes.ts';
 
 const CHECK_MS = 2_000;
@@ -32,7 +34,7 @@ const isDeploying = (operation: OperationRecord): operation is StackRun =>
   isStackOperation(operation) || operation.kind === 'push';
 
 /** Stores the result of each deploy, and fails and undoes one whose app crashes soon after its end. The key is the name of a stack. */
-export function watchDeploys(deps: StacksDeps, planner: StackPlanner): void {
+export function watchDeploys(deps: StacksDeps): void {
   const { controllers, catalog, runningOperations } = deps;
   const nameIn = (key: string) => key.slice(stackRecords.prefix().length);
   controllers.define({
@@ -45,7 +47,7 @@ export function watchDeploys(deps: StacksDeps, planner: StackPlanner): void {
       runningOperations.watch(isDeploying, ({ stack, state }) => (state === 'running' ? [] : [stack])),
     ],
     keys: () => catalog.keys(stackRecords.prefix()).map(nameIn),
-    reconcile: (stack, signal) => check(deps, planner, stack, signal),
+    reconcile: (stack, signal) => check(deps, stack, signal),
   });
 }
 
@@ -57,7 +59,7 @@ export function crashOf({ records, view, clock }: StacksDeps, stack: string, dep
   return findCrash(records, stack, deploy, containers, (atMs) => elapsedMs(clock, atMs));
 }
 
-async function check(deps: StacksDeps, planner: StackPlanner, stack: string, signal: AbortSignal): Promise<Result> {
+async function check(deps: StacksDeps, stack: string, signal: AbortSignal): Promise<Result> {
   const { records, steward, mesh, clock } = deps;
   const key = stackRecords.key(stack);
   // After a partition, an operation may arrive before the newer history that this would overwrite.
@@ -77,7 +79,7 @@ async function check(deps: StacksDeps, planner: StackPlanner, stack: string, sig
       const crash = crashOf(deps, stack, deploy);
       if (crash !== undefined) await steward.change(key, () => failureWrites(deps, stack, deploy, crash));
     }
-    await undoCrashed(deps, planner, stack, signal);
+    await undoCrashed(deps, stack, signal);
   }
   const isDue = watched.length > 0 || deployStateOf(records, stack)?.crashedId || (isBehind && results().length > 0);
   return isDue ? { requeueAfterMs: CHECK_MS } : undefined;
@@ -102,18 +104,18 @@ function failureWrites(deps: StacksDeps, stack: string, deploy: DeployRecord, { 
 }
 
 /** Rolls back the deploy that has crashed, or records why not. The rollback removes `crashedId`, as any new deploy does. */
-async function undoCrashed(deps: StacksDeps, planner: StackPlanner, stack: string, signal: AbortSignal): Promise<void> {
+async function undoCrashed(deps: StacksDeps, stack: string, signal: AbortSignal): Promise<void> {
   const { records, steward } = deps;
   const { crashedId } = deployStateOf(records, stack) ?? {};
   if (crashedId === undefined || runningOperationOf(records, stack) !== undefined) return;
-  const refusal = await failureOf(rollBack(deps, planner, stack, crashedId, signal));
+  const refusal = await failureOf(rollBack(deps, stack, crashedId, signal));
   if (refusal === undefined) return;
   if (errors[refusal.code].retryable || signal.aborted) throw refusal;
   await steward.change(stackRecords.key(stack), () => refusalWrites(deps, stack, crashedId, refusal.codedMessage));
 }
 
 /** Starts the rollback with the rights that the failed deploy would have now, as the undo steps of its operation do. @throws ShoalError */
-async function rollBack(deps: StacksDeps, planner: StackPlanner, stack: string, id: string, signal: AbortSignal) {
+async function rollBack(deps: StacksDeps, stack: string, id: string, signal: AbortSignal) {
   const { records, runner, clock } = deps;
   const operation = readOperation(records, id);
   const isCurrent = currentDeployOf(records, stack)?.operationId === id && versionOverridesOf(deps, stack).length === 0;
@@ -122,7 +124,20 @@ async function rollBack(deps: StacksDeps, planner: StackPlanner, stack: string, 
   if (lastGoodDeployOf(records, stack) === undefined)
     throw new ShoalError('conflict', msg('stacks.no-good-deploy', { stack }));
   const context = { actor: operationActor(records, operation, clock.nowMs()), signal };
-  await runner.run(await planner.automaticRollbackCommand(stack, context), context);
+  await runner.run(await automaticRollbackCommand(deps, stack, context), context);
+}
+
+/** Plans the return to the last good deploy. No user sees the plan, and a visitor may have caused the crash, so it opens no route. */
+async function automaticRollbackCommand(deps: StacksDeps, stack: string, context: PlanContext): Promise<DeployCommand> {
+  const options = { cause: 'automatic-rollback', rollback: false } as const;
+  const planned = await planDeploy(deps, stack, { kind: 'rollback', to: undefined, options }, context);
+  const { risks = [], deploy = 0 } = await planned.describe();
+  const blocking = risks.find(({ kind }) => kind === 'access-loosened' || kind === 'overrides-unknown');
+  if (blocking)
+    throw new ShoalError('conflict', msg('stacks.rollback-needs-user', { stack, risk: fromDetail(blocking) }));
+  // Earlier automatic rollbacks are not listed for long, so it names the deploy that they have repeated.
+  const rollbackTo = originOf(storedDeploysOf(deps.records, stack), deploy);
+  return { ...(await planned.command(risks.map(({ id }) => id))), rollbackTo };
 }
 
 function refusalWrites({ records }: StacksDeps, stack: string, crashedId: string, reason: Message): Write[] {

@@ -10,13 +10,14 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { PinnedDocument } from '../../../stacks/deploys/core/change-set.ts';
 import { isAdopted } from '../../../stacks/deploys/core/database-parts.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
+import { withPins } from '../../../stacks/deploys/core/draft-apps.ts';
 import { currentDeployOf } from '../../../stacks/deploys/core/history.ts';
 import { inventoryOf, union } from '../../../stacks/deploys/core/inventory.ts';
 import type { CopyInput } from '../../../stacks/deploys/core/plan-apps.ts';
 import { asPinnedApp } from '../../../stacks/deploys/core/plan-apps.ts';
 import { currentSecret } from '../../../stacks/deploys/core/plan-objects.ts';
-import { withPins } from '../../../stacks/deploys/core/plan-stack.ts';
 import { stackNeeds } from '../../../stacks/deploys/extension-points.ts';
+import { draftDeploy } from '../../../stacks/deploys/plan/draft-deploy.ts';
 import { keyedHash } from '../../../stacks/deploys/resolve-document.ts';
 import { ordinaryAppsOf, readRunningStack, recreationIn } from '../../../stacks/deploys/running-stack.ts';
 import {
@@ -25,7 +26,6 @@ import {
   savedSettings,
   summaryOf,
 } from '../../../stacks/deploys/source/stored-source.ts';
-import { StackPlanner } from '../../../stacks/deploys/stack-planner.ts';
 import { encodeChanges } from '../../../stacks/deploys/stored-changes.ts';
 import { versionVolumes } from '../../../storage/volumes/core/locations.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
@@ -118,14 +118,15 @@ export async function planSource(
     ...deps.volumePlacement(),
     ofVersion: (app, cluster, version) => versionVolumes(deps.records, app, cluster, version, deps.volumeHost.stateOf),
   });
-  const planned = await new StackPlanner({ ...deps, volumePlacement }).draft(
+  const drafted = await draftDeploy(
+    { ...deps, volumePlacement },
     { stack, options: request, source, inheritedNeeds },
     document,
     context,
   );
   const command = (): CommandOf<'stack.deploy'> => {
     // The deploy starts on a state that the restore has yet to make.
-    const { plannedOn: _, ...changes } = planned.changes;
+    const { plannedOn: _, ...changes } = drafted.changes;
     // A secret that a user had set by hand must not get the value of the files again.
     const setup = changes.setup.filter(
       (each) => each.kind !== 'secret.set' || !(old && currentSecret(old, stack, each.secret)),
@@ -136,16 +137,16 @@ export async function planSource(
       stack,
       digest: keyedHash(deps, [stack, id]),
       content: encodeChanges(deps, stack, { ...changes, setup, source }),
-      apps: planned.steps,
+      apps: drafted.apps,
       // What a user had added by hand is not the stack's to delete.
-      inventory: { ...planned.inventory, routes: inventory.routes, pins: inventory.pins },
+      inventory: { ...drafted.inventory, routes: inventory.routes, pins: inventory.pins },
       ...withoutUndefined({
         basedOn: deployStateOf(deps.records, stack)?.operationId,
         source: summaryOf(deps, source, undefined),
       }),
     };
   };
-  return { ...planned, command: running && command };
+  return { ...drafted, command: running && command };
 }
 
 /** Returns what users review of a source. The risks of changing apps without their data do not apply, nor do their warnings. */

@@ -20,8 +20,8 @@ import { actingFor } from '../../../stacks/deploys/core/stack-actor.ts';
 import { fullNameOf } from '../../../stacks/deploys/core/stack-data.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { stackNeeds } from '../../../stacks/deploys/extension-points.ts';
+import { checkApproved, isError } from '../../../stacks/deploys/plan/check-plan.ts';
 import { describeApp } from '../../../stacks/deploys/present.ts';
-import { checkApproved, isError } from '../../../stacks/deploys/stack-planner.ts';
 import { copiesOf, currentCopy, volumeWrite } from '../../../storage/volumes/core/copies.ts';
 import { changeCopies } from '../../../storage/volumes/core/copy-writes.ts';
 import { haDatabaseOn, primaryVolumeOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
@@ -167,7 +167,7 @@ export class InPlacePlanner {
     const created = companions.flatMap(({ app, change }) => (app.stack === stack ? { name: app.name, change } : []));
     return {
       plan: {
-        apps: [...created, ...(shown?.steps ?? [])].flatMap(({ name, change }) => {
+        apps: [...created, ...(shown?.apps ?? [])].flatMap(({ name, change }) => {
           const app = describeApp(deps, change === 'remove' ? records : after.view, stack, name);
           return app ? { ...app, change } : [];
         }),

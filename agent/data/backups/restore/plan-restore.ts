@@ -7,7 +7,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { RestorePlan, RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
-import { checkAccepted, invalid, isError } from '../../../stacks/deploys/stack-planner.ts';
+import { checkAccepted, invalid, isError } from '../../../stacks/deploys/plan/check-plan.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import type { ForkOptions, StoredStack } from '../../forks/api.ts';
 import { backupsOf, findBackup } from '../core/backups.ts';

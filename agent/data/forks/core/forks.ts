@@ -19,7 +19,8 @@ import {
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { isPreviewNetwork } from '../../../stacks/deploys/core/preview-names.ts';
-import { deployStack, runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
+import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
+import { startDeploy } from '../../../stacks/deploys/core/start-deploy.ts';
 import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
 import { canRequireSignIn, pointersAround } from '../../../tenancy/teams/core/check-fork.ts';
 import { isFree, isInUse } from '../../../tenancy/teams/core/names.ts';
@@ -82,7 +83,7 @@ export function startFork(command: CommandOf<'stack.fork'>, view: CatalogView, c
   const { kind: _, origin, team, backup, ...fields } = command;
   const { stack, digest } = fields;
   const deploy = (on: CatalogView) =>
-    deployStack({ ...fields, kind: 'stack.deploy', cause: 'fork' }, on, context, 'stack-fork', {
+    startDeploy({ ...fields, kind: 'stack.deploy', cause: 'fork' }, on, context, 'stack-fork', {
       copiesData: true,
       ...(backup && { backup }),
     });

@@ -13,7 +13,8 @@ import {
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { runningOperationsOf } from '../../../foundation/operations/core/locks.ts';
 import { operationType } from '../../../foundation/operations/core/operation-type.ts';
-import { deployStack, runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
+import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
+import { startDeploy } from '../../../stacks/deploys/core/start-deploy.ts';
 import { adoptedProjectRecords } from '../../../stacks/deploys/records.ts';
 import { volumeLockOf } from '../../../storage/volumes/core/operations.ts';
 import { copyRecords, databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
@@ -94,7 +95,7 @@ export function startAdoption(
   const isBusy = runningOperationOf(view, stack) !== undefined;
   const reason = isBusy ? undefined : whyNotAdoptable(view, stack, adoption);
   if (reason) return refuse('conflict', reason);
-  const verdict = deployStack({ ...deploy, kind: 'stack.deploy' }, view, context, 'stack-adopt');
+  const verdict = startDeploy({ ...deploy, kind: 'stack.deploy' }, view, context, 'stack-adopt');
   if (!verdict.ok || isBusy || verdict.operation === undefined) return verdict;
   const { id, createdAt } = verdict.operation;
   return { ...verdict, writes: [...verdict.writes, adoptionWrite({ ...adoption, stack, id, createdAt })] };

@@ -10,9 +10,10 @@ import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { notice } from '../../deploys/core/draft.ts';
 import { suggestRoute } from '../../deploys/core/suggest-route.ts';
 import { pushRecords } from '../../deploys/git-records.ts';
+import { isError } from '../../deploys/plan/check-plan.ts';
+import { planDeploy } from '../../deploys/plan/plan-deploy.ts';
 import { keyedHash } from '../../deploys/resolve-document.ts';
 import { currentSource } from '../../deploys/source/stored-source.ts';
-import { isError, StackPlanner } from '../../deploys/stack-planner.ts';
 import type { Commit } from '../source/git.ts';
 import { chooseImage, type ImageChoice, isStored } from './core/images.ts';
 import { blockingRisks, undoneCommitRisks } from './core/push-rights.ts';
@@ -41,7 +42,13 @@ export interface CommitPlan {
 /** No settings have this hash, so the plan does not fall back to the service's outdated image. */
 const UNBUILT = { image: '', settingsHash: 'unbuilt' };
 
-/** Plans the deploy of a commit, as if its missing images were built. It changes nothing. @throws ShoalError */
+/**
+ * Plans the deploy of a commit, as if its missing images were built. It changes nothing.
+ *
+ * Like the CLI, it first loads the files to learn what to fetch and to build. `planDeploy` then gets them together with their images.
+ *
+ * @throws ShoalError
+ */
 export async function planCommit(
   deps: GitStacksDeps,
   gitStack: Connection,
@@ -52,7 +59,7 @@ export async function planCommit(
   const { records } = deps;
   const { stack } = gitStack;
   const loaded = await loadCommit(deps, gitStack, commit, push.changes);
-  const { document, request, generatedCompose, unsetVariables: missingVariables } = loaded;
+  const { document, generatedCompose, unsetVariables: missingVariables } = loaded;
   const facts = {
     ref: push.ref,
     commit: push.commit,
@@ -91,18 +98,16 @@ export async function planCommit(
   const { acceptedRisks, ...options } = push.options ?? {};
   const actor = actorOf(records, gitStack);
   const basedOn = deployStateOf(records, stack)?.operationId;
-  const { plan, command: confirmedCommand } = await new StackPlanner(deps).prepare(
-    stack,
-    {
-      ...options,
-      ...request,
-      compose: { ...request.compose, images },
-      repository: gitStack.settings.url,
-      prune: true,
-      skipsBuilds: builds.some(({ isNeeded }) => isNeeded),
-    },
-    { actor, signal },
-  );
+  const request = {
+    ...options,
+    ...loaded.request,
+    compose: { ...loaded.request.compose, images },
+    repository: gitStack.settings.url,
+    prune: true,
+    skipsBuilds: builds.some(({ isNeeded }) => isNeeded),
+  };
+  const planned = await planDeploy(deps, stack, { kind: 'request', request }, { actor, signal });
+  const plan = await planned.describe();
 
   // A preview's data is temporary, it keeps its parent's policies, and the isolation guard confines it.
   const found = [...(plan.risks ?? []), ...undoneCommitRisks(records, stack, push)];
@@ -110,7 +115,7 @@ export async function planCommit(
   const blocking = blockingRisks(risks, { acceptedRisks, isTakeover: isTakeover(deps, gitStack, loaded) });
   const planDigest = keyedHash(deps, [push.commit, basedOn ?? '', risks.map(({ id }) => id).sort()]);
   const all = [...ofTree, ...plan.notices, ...notices];
-  const command = () => confirmedCommand(risks.map(({ id }) => id));
+  const command = () => planned.command(risks.map(({ id }) => id));
   return {
     shown: {
       ...facts,

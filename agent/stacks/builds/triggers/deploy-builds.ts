@@ -15,8 +15,8 @@ import { appRecords } from '../../../workloads/apps/records.ts';
 import { resolveSpec } from '../../../workloads/apps/routes/resolve-image.ts';
 import { type ChangeSet, declaredDocumentOf } from '../../deploys/core/change-set.ts';
 import { runningOperationOf } from '../../deploys/core/stacks.ts';
+import { planDeploy } from '../../deploys/plan/plan-deploy.ts';
 import { currentChanges, sourceOf } from '../../deploys/source/stored-source.ts';
-import { StackPlanner } from '../../deploys/stack-planner.ts';
 import { withDeploys } from '../core/progress.ts';
 import { isOfPattern } from '../core/refs.ts';
 import { newestTag } from '../git-remote.ts';
@@ -168,15 +168,14 @@ async function stackDeploy(
     ...app,
     spec: { ...app.spec, image: imageInFile ?? app.spec.image },
   }));
-  const request = hasFiles(sourceOf(source)) ? { compose: {} } : { document: { ...document, apps: declared } };
-  const { plan, command } = await new StackPlanner(task.deps).prepare(
-    stack,
-    { ...request, built },
-    { actor, signal: task.signal },
-  );
+  const request = hasFiles(sourceOf(source))
+    ? { compose: {}, built }
+    : { document: { ...document, apps: declared }, built };
+  const planned = await planDeploy(task.deps, stack, { kind: 'request', request }, { actor, signal: task.signal });
+  const plan = await planned.describe();
   // A member has chosen the repository, so a foreign source may use it.
   const accepted = plan.risks?.filter(({ codedDetail }) => codedDetail?.params.need === `image=${repository}`);
-  return { ...(await command(accepted?.map(({ id }) => id))), cause: 'build' as const };
+  return { ...(await planned.command(accepted?.map(({ id }) => id))), cause: 'build' as const };
 }
 
 /** Changes only the image of an app. A missing app gets one replica with the stack's defaults. */

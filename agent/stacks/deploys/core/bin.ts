@@ -26,9 +26,11 @@ import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { liveSecrets } from '../../../workloads/secrets/core/usage.ts';
 import { gitStackRecords } from '../git-records.ts';
 import { settingsRecords } from '../records.ts';
+import { finishWrites } from './finish-writes.ts';
 import { asStackRun, type StackKind, startOnStack } from './operation-types.ts';
 import { refuseOthers } from './others.ts';
-import { deleteStack, finishWrites, runningOperationOf } from './stacks.ts';
+import { runningOperationOf } from './stacks.ts';
+import { startRemoval } from './start-removal.ts';
 
 /** These operations need the stack's apps to finish, and also to undo their work. */
 const UNINTERRUPTIBLE = /^(database-|restore$)/;
@@ -56,7 +58,7 @@ export function removeStack(command: CommandOf<'stack.delete'>, view: CatalogVie
   const key = stackRecords.key(stack);
   const stopped = refuseStopped(view, stack);
   if (stopped && (record?.stop?.reason === 'rename' || command.others === 'keep')) return stopped;
-  if (!command.toBin || record === undefined || skipsBin(view, record)) return deleteStack(command, view, context);
+  if (!command.toBin || record === undefined || skipsBin(view, record)) return startRemoval(command, view, context);
   if (stopped && record.stop?.bin) {
     const operation = record.stop.bin.deletesVolumes === deletesVolumes && runningOfStop(view, record, 'stack-bin');
     return operation ? { ok: true, writes: [], body: operation, primaryKey: key, operation } : stopped;

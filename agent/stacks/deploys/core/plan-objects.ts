@@ -13,7 +13,7 @@ import { secretVersionRecords } from '../../../workloads/secrets/records.ts';
 import type { PinnedDocument } from './change-set.ts';
 import type { Draft, Origin } from './draft.ts';
 import type { DraftedApp } from './plan-apps.ts';
-import { sharedVolumesOf } from './plan-hosts.ts';
+import { sharedVolumesOf } from './replica-groups.ts';
 
 /** Encrypts and decrypts the base64 values of the stack's secrets. */
 export interface SecretCodec {
@@ -22,6 +22,9 @@ export interface SecretCodec {
 }
 
 export type PluginEncryptor = (volume: string, plugin: PluginRequest) => StoredPlugin;
+
+type Network = NonNullable<PinnedDocument['networks']>[number];
+type Volume = NonNullable<PinnedDocument['volumes']>[number];
 
 const applied = (draft: Draft, command: Command, origin?: Origin): Command[] =>
   draft.apply(command, origin) ? [command] : [];
@@ -35,35 +38,42 @@ export function draftObjects(
 ): Command[] {
   // The command that starts the deploy creates the stack, so only the draft needs this one.
   if (readStack(draft.view, stack) === undefined) draft.apply({ kind: 'stack.put', stack });
-  const commands: Command[] = [];
-  for (const { name, external, at, ...options } of networks) {
-    const old = draft.view.get(networkRecords.key(name));
-    const settingsOf = ({ internal = false, macvlan }: typeof options) => canonicalJson([internal, macvlan ?? null]);
-    if (old === undefined && external) draft.report('error', msg('stacks.no-network', { name }), at);
-    if (old === undefined)
-      commands.push(...applied(draft, { kind: 'network.create', network: name, ...options }, { at }));
-    else if (!external && settingsOf(old) !== settingsOf(options))
-      draft.report('error', msg('stacks.differs', { name }), at);
+  return [
+    ...networks.flatMap((network) => draftNetwork(draft, network)),
+    ...volumes.flatMap((volume) => draftRemoteVolume(draft, stack, volume, encryptPlugin)),
+  ];
+}
+
+/** A missing external network is an error. It is still added to the draft, so that its apps do not report it again. */
+function draftNetwork(draft: Draft, { name, external, at, ...options }: Network): Command[] {
+  const old = draft.view.get(networkRecords.key(name));
+  if (old === undefined) {
+    if (external) draft.report('error', msg('stacks.no-network', { name }), at);
+    return applied(draft, { kind: 'network.create', network: name, ...options }, { at });
   }
-  for (const { name, external, nfs, plugin: given, at } of volumes) {
-    const plugin = given && encryptPlugin(name, given);
-    const old = readVolume(draft.view, stack, name);
-    if (old === undefined && external)
-      draft.report('error', msg('stacks.no-volume', { volume: `${stack}/${name}` }), at);
-    else if (old === undefined && (nfs || plugin))
-      commands.push(
-        ...applied(
-          draft,
-          { kind: 'volume.create', stack, volume: name, ...(nfs && { nfs }), ...(plugin && { plugin }) },
-          { at },
-        ),
-      );
-    else if (old && !external && old.plugin?.dockerName !== plugin?.dockerName)
-      draft.report('error', msg('volumes.plugin-differs', { volume: `${stack}/${name}` }), at);
-    else if (old && !external && canonicalJson(old.nfs ?? null) !== canonicalJson(nfs ?? null))
-      draft.report('error', msg('stacks.differs', { name }), at);
+  const settingsOf = ({ internal = false, macvlan }: typeof options) => canonicalJson([internal, macvlan ?? null]);
+  if (!external && settingsOf(old) !== settingsOf(options)) draft.report('error', msg('stacks.differs', { name }), at);
+  return [];
+}
+
+/** Creates a missing NFS or plugin volume. A volume of any kind must exist if it is external, and cannot change its storage otherwise. */
+function draftRemoteVolume(draft: Draft, stack: string, declared: Volume, encryptPlugin: PluginEncryptor): Command[] {
+  const { name, external, nfs, at } = declared;
+  const plugin = declared.plugin && encryptPlugin(name, declared.plugin);
+  const old = readVolume(draft.view, stack, name);
+  if (external) {
+    if (old === undefined) draft.report('error', msg('stacks.no-volume', { volume: `${stack}/${name}` }), at);
+    return [];
   }
-  return commands;
+  if (old === undefined) {
+    const storage = { ...(nfs && { nfs }), ...(plugin && { plugin }) };
+    return nfs || plugin ? applied(draft, { kind: 'volume.create', stack, volume: name, ...storage }, { at }) : [];
+  }
+  if (old.plugin?.dockerName !== plugin?.dockerName)
+    draft.report('error', msg('volumes.plugin-differs', { volume: `${stack}/${name}` }), at);
+  else if (canonicalJson(old.nfs ?? null) !== canonicalJson(nfs ?? null))
+    draft.report('error', msg('stacks.differs', { name }), at);
+  return [];
 }
 
 /** Returns the encrypted value of a secret. */
@@ -102,37 +112,42 @@ export function draftVolumes(
   for (const { name, seed, at } of volumes)
     if (seed && !byVolume.has(name)) draft.report('error', msg('stacks.seed-not-shared', { name }), at);
   for (const [volume, users] of byVolume) {
-    const { seed, source, at } = volumes.find(({ name }) => name === volume) ?? {};
+    const declared: Volume = volumes.find(({ name }) => name === volume) ?? { name: volume };
+    const { seed, at } = declared;
     const names = users.map(({ app }) => app.name);
     const host = hosts.get(names[0] ?? '');
     if (host === undefined) continue;
     if (names.length > 1) draft.report('note', msg('stacks.together', { names, host: host.name, volume }), at);
     if (currentCopy(draft.view, stack, volume) !== undefined) continue;
-    if (seed?.id !== undefined) {
-      const tracked = source?.listing && { digest: source.listing.digest };
-      commands.push(
-        ...applied(
-          draft,
-          { kind: 'seed.copy', stack, volume, seed: seed.id, mode: 'create', toHostId: host.id, ...tracked },
-          { at },
-        ),
-      );
-    } else if (seed) seeds.push(volume);
-    else if (
-      readVolume(draft.view, stack, volume) === undefined &&
-      (names.length > 1 || users.some(({ deployment }) => deployment.replicas > 1))
-    )
-      commands.push(...applied(draft, { kind: 'volume.create', stack, volume, plannedHostId: host.id }, { at }));
+    if (seed && seed.id === undefined) seeds.push(volume);
+    else commands.push(...draftNewVolume(draft, stack, declared, users, host));
   }
   return { commands: [...commands, ...volumes.flatMap((volume) => draftStandby(draft, stack, volume))], seeds };
 }
 
-/** Applies the standby settings that a file states. One that it omits keeps its value, so a redeploy never drops a standby. */
-function draftStandby(
+/** Creates a volume on a host, if it has a seed or several containers. Otherwise its only container creates it, wherever that runs. */
+function draftNewVolume(
   draft: Draft,
   stack: string,
-  declared: NonNullable<PinnedDocument['volumes']>[number],
+  { name: volume, seed, source, at }: Volume,
+  users: readonly DraftedApp[],
+  host: Host,
 ): Command[] {
+  if (seed?.id !== undefined) {
+    const tracked = source?.listing && { digest: source.listing.digest };
+    return applied(
+      draft,
+      { kind: 'seed.copy', stack, volume, seed: seed.id, mode: 'create', toHostId: host.id, ...tracked },
+      { at },
+    );
+  }
+  const isShared = users.length > 1 || users.some(({ deployment }) => deployment.replicas > 1);
+  if (!isShared || readVolume(draft.view, stack, volume) !== undefined) return [];
+  return applied(draft, { kind: 'volume.create', stack, volume, plannedHostId: host.id }, { at });
+}
+
+/** Applies the standby settings that a file states. One that it omits keeps its value, so a redeploy never drops a standby. */
+function draftStandby(draft: Draft, stack: string, declared: Volume): Command[] {
   const { name: volume, standbyIntervalMs, autoFailover, failoverDelayMs, at } = declared;
   const old = readVolume(draft.view, stack, volume);
   const now = { standbyIntervalMs: 0, autoFailover: false, ...old };

@@ -11,9 +11,9 @@ import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import type { Deploy, PinnedApp } from './change-set.ts';
 import { isServing } from './dependencies.ts';
 import type { Draft } from './draft.ts';
+import type { Fleet } from './host-capacity.ts';
 import { inventoryOf, union } from './inventory.ts';
 import type { DraftedApp, FileReader } from './plan-apps.ts';
-import type { Fleet } from './plan-hosts.ts';
 import {
   hasReleaseCommandJob,
   releaseCommandJobOf,

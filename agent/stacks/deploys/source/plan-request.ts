@@ -46,7 +46,7 @@ export interface PlanRequest extends StackRequest {
   readonly takeover?: Takeover;
 }
 
-/** A request whose files have been loaded. */
+/** What the stage *load* has read from a request. */
 export interface LoadedRequest {
   /** Absent if the files have errors. */
   readonly document?: StackDocument | undefined;

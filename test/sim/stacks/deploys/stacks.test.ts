@@ -1,9 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { SecretCipher } from '../../../../agent/foundation/catalog/secret-cipher.ts';
-import { readOperation } from '../../../../agent/foundation/operations/core/lifecycle.ts';
-import type { StackRun } from '../../../../agent/stacks/deploys/core/operation-types.ts';
-import { StackPlanner } from '../../../../agent/stacks/deploys/stack-planner.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
@@ -204,13 +200,11 @@ describe('a stack', () => {
   it(
     'is planned again for a retry, with the options of its request',
     scenario(async (mesh) => {
-      using planning = vi.spyOn(StackPlanner.prototype, 'deployCommand');
       await up(mesh, [app('old')]);
       const id = await begin(mesh, 1, await commandOf(mesh, stages, { prune: true }));
       await mesh.cancel(1, id);
       await mesh.finished(1, id);
-      const record = readOperation(catalogViewOf(mesh.host(1).services.catalog), id) as StackRun;
-      const retry = () => (planning.mock.contexts[0] as StackPlanner).retryCommand(record, context);
+      const retry = () => mesh.host(1).platform.retryOf(id, context);
       await deployed(mesh, 1, await mesh.settle(retry()));
       expect(images(mesh)).toEqual(['cache test:1', 'compile test:1', 'db test:1', 'web test:1']);
       await expect(retry()).rejects.toThrow('shoal stack deploy shop');

@@ -3,7 +3,7 @@ import { msg } from '../../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../../protocol/schemas/commands.ts';
 import type { RestorePlan, RestoreRequest } from '../../../../../protocol/schemas/data/backups/restore.ts';
 import { refuseLocked } from '../../../../foundation/operations/core/locks.ts';
-import { isError } from '../../../../stacks/deploys/stack-planner.ts';
+import { isError } from '../../../../stacks/deploys/plan/check-plan.ts';
 import type { PlanContext } from '../../../../workloads/apps/api.ts';
 import { fullNameOf } from '../../../databases/core/databases.ts';
 import { copyNameOf, tableOperation } from '../../drills/core/decisions.ts';
