@@ -108,9 +108,9 @@ describe('modules', () => {
     expect(drawn).toEqual(moduleOrder);
   });
 
-  it('each have exactly one README', () => {
+  it('each have exactly one README, as their areas do', () => {
     const readmes = globSync('agent/*/**/README.md', { cwd: root });
-    expect(readmes.sort()).toEqual([...moduleOrder, 'cli'].map((name) => `agent/${name}/README.md`).sort());
+    expect(readmes.sort()).toEqual([...areas, ...moduleOrder, 'cli'].map((name) => `agent/${name}/README.md`).sort());
   });
 });
 
