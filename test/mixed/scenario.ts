@@ -173,13 +173,15 @@ function stepOf({ what, choices }: Move, timing: Pick<Step, 'isAlone' | 'afterMs
   };
 }
 
+const withNext = (move: Move): Move[] => [move, ...(move.next ?? [])];
+
 /** Returns a change, a fault in its wake or in its place, and some reactions. */
 function roundOf(dice: Dice, theme: Theme): Omit<Step, 'id' | 'atMs'>[] {
   const { changes, faults = [], reactions = [], reactsTo, restMs } = theme;
   const hasFault = faults.length > 0 && dice.chance('has a fault', ROUND_FAULT_SHARE);
   const hasChange = !hasFault || !dice.chance('has only a fault', ONLY_FAULT_SHARE);
   const first = { isAlone: true, ...(restMs && { afterMs: restMs }) } as const;
-  const steps = hasChange ? [stepOf(dice.pick('change', changes), first)] : [];
+  const steps = hasChange ? withNext(dice.pick('change', changes)).map((move) => stepOf(move, first)) : [];
   if (hasFault) {
     const timing = hasChange ? { afterMs: dice.int('fault after', 0, 6_000) } : first;
     steps.push({ ...stepOf(dice.pick('fault', faults), timing), forMs: dice.pick('length', [15_000, 30_000]) });
@@ -188,7 +190,7 @@ function roundOf(dice: Dice, theme: Theme): Omit<Step, 'id' | 'atMs'>[] {
   if (reactsTo !== undefined) count = steps.at(-1)?.what === reactsTo ? 1 : 0;
   for (let index = 0; index < count; index++) {
     const afterMs = hasFault && index === 0 ? NOTICED_MS : dice.pick(`gap ${index}`, [20, 300, 2_000]);
-    steps.push(stepOf(dice.pick(`reaction ${index}`, reactions), { afterMs }));
+    for (const move of withNext(dice.pick(`reaction ${index}`, reactions))) steps.push(stepOf(move, { afterMs }));
   }
   return steps;
 }

@@ -8,6 +8,8 @@ import type { Feature } from './layout.ts';
 export interface Move {
   readonly what: string;
   readonly choices: Choices;
+  /** What follows it directly. */
+  readonly next?: readonly Move[];
 }
 
 export interface Theme {
@@ -31,6 +33,8 @@ export interface Theme {
 
 const move = (what: string, choices: Choices = {}): Move => ({ what, choices });
 const moves = (names: string, choices: Choices = {}): Move[] => names.split(' ').map((what) => move(what, choices));
+/** Joins moves of which the last one tests what the others have left behind. Independent moves rarely come in that order. */
+const inTurn = (first: Move, ...next: Move[]): Move => ({ ...first, next });
 
 const STATELESS = { 'has volumes': false };
 const CANARY = { ...STATELESS, canary: true, strategy: false };
@@ -38,6 +42,17 @@ const WITH_DATA = { db: true, peer: false, worker: false };
 const WHOLE = { 'one volume': false, 'only the data': false };
 const AT_DATA = { 'hits a steward': false, 'hits data': true };
 const IN_RED = { member: 'red bob' };
+
+const abort = move('steer-rollout', { action: 'abort' });
+const everyMinuteTo = (places: string) =>
+  move('schedule-backups', { 'of a stack': true, schedule: '* * * * *', places });
+
+const replaceImageInUse = (isSidecar: boolean) =>
+  inTurn(
+    move('push-image', { tag: '2' }),
+    move('deploy-own-image', { 'as a sidecar': isSidecar }),
+    move('push-image', { tag: '2' }),
+  );
 
 const twoAppsIn = (stack: string): Move[] =>
   [true, false].map((hasVolumes) => move('deploy-app', { stack, 'has volumes': hasVolumes, replicas: 1 }));
@@ -47,13 +62,15 @@ export const themes: readonly Theme[] = [
     name: 'rollouts',
     features: ['apps'],
     hosts: 2,
-    rounds: 24,
+    rounds: 20,
     opening: [move('deploy-app', { replicas: 3 })],
     changes: [...moves('deploy-app deploy-app deploy-app', CANARY), ...moves('upgrade-app roll-back-app')],
     reactions: [
       ...moves('scale steer-rollout cancel'),
       move('deploy-app', CANARY),
-      move('steer-rollout', { action: 'abort' }),
+      abort,
+      inTurn(move('scale'), abort),
+      inTurn(move('deploy-app', CANARY), abort),
     ],
   },
   {
@@ -92,12 +109,13 @@ export const themes: readonly Theme[] = [
     name: 'scheduled backups',
     features: ['targets'],
     hosts: 1,
-    rounds: 10,
-    restMs: 50_000,
+    rounds: 6,
+    restMs: 65_000,
     opening: [move('deploy-compose', WITH_DATA)],
     changes: [
       ...moves('schedule-backups schedule-backups', { 'of a stack': true, schedule: '* * * * *' }),
-      move('schedule-backups', { 'of a stack': true, schedule: '* * * * *', places: 'mesh' }),
+      inTurn(everyMinuteTo('target'), everyMinuteTo('mesh'), move('back-up')),
+      inTurn(everyMinuteTo('mesh'), everyMinuteTo('target'), move('back-up')),
       ...moves('back-up'),
     ],
   },
@@ -105,9 +123,12 @@ export const themes: readonly Theme[] = [
     name: 'the tags of a repository',
     features: ['images', 'apps'],
     hosts: 2,
-    rounds: 22,
+    rounds: 18,
     opening: [move('deploy-app'), ...moves('push-image set-immutable-tags')],
-    changes: moves('push-image push-image deploy-own-image deploy-own-image set-retention collect-images delete-image'),
+    changes: [
+      ...moves('push-image push-image set-retention collect-images delete-image'),
+      ...[true, false].map(replaceImageInUse),
+    ],
     faults: moves('partition'),
     reactions: moves('push-image'),
   },
@@ -175,9 +196,16 @@ export const themes: readonly Theme[] = [
     features: ['previews', 'routes'],
     hosts: 1,
     rounds: 14,
-    opening: [move('connect-git'), move('set-previews', { enabled: true })],
-    changes: moves('push-pull-request push-pull-request refresh-previews push-commit add-route close-pull-request', {
-      'from a fork': false,
-    }),
+    opening: [
+      move('connect-git'),
+      move('add-route', { tcp: false, policy: true }),
+      move('set-previews', { enabled: true, data: false }),
+    ],
+    changes: [
+      ...moves('push-pull-request push-pull-request refresh-previews push-commit add-route close-pull-request', {
+        'from a fork': false,
+      }),
+      move('set-previews', { enabled: true }),
+    ],
   },
 ];

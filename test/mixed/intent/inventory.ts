@@ -22,6 +22,7 @@ export interface Inventory {
   /** With their deploys, by their first name. */
   readonly stacks: ReadonlyMap<string, ApiResponse<'getStack'>>;
   readonly backups: readonly ApiItem<'listBackups'>[];
+  readonly failedBackups: readonly ApiItem<'listOperations'>[];
   readonly routes: readonly ApiItem<'listRoutes'>[];
   /** What the Docker engines have. */
   readonly containers: readonly DockerContainer[];
@@ -96,13 +97,25 @@ export async function readInventory(run: Run, admin: Client): Promise<Inventory>
   await readData(admin, add, has('databases'));
   const backups = await admin.list('listBackups');
   for (const { id, cause } of backups) add(`mesh backup ${id}`, cause);
+  const failedBackups = has('backups')
+    ? await admin.list('listOperations', { query: { kind: 'backup', state: 'failed' } })
+    : [];
   if (has('backups')) await readSchedules(admin, add);
   if (has('images') || has('builds')) await readImages(admin, add, run.world.digestOf !== undefined);
   if (has('teams')) await readTeams(admin, add);
   if (has('teams')) await readAccess(run, admin, add);
   for (const { name, cordoned } of await admin.list('listHosts')) add(`mesh cordoned ${name}`, cordoned);
   const containers = await run.world.containers();
-  return { atMs, facts, stacks, backups, routes, containers, kinds: kindsByStack(run, admin.host, facts) };
+  return {
+    atMs,
+    facts,
+    stacks,
+    backups,
+    failedBackups,
+    routes,
+    containers,
+    kinds: kindsByStack(run, admin.host, facts),
+  };
 }
 
 async function readStacks(admin: Client, add: Add): Promise<Inventory['stacks']> {
