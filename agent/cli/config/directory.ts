@@ -19,7 +19,8 @@ import { CliError, usageError } from '../cli-error.ts';
 import { tooLong } from '../io.ts';
 import { readLocal, systemReason } from '../local-file.ts';
 import { MAIN_FILE, SPLIT_SECTIONS } from './export-config.ts';
-import type { ConfigFile, Surroundings } from './read-files.ts';
+import type { ConfigFile } from './read-files.ts';
+import type { Surroundings } from './read-text.ts';
 
 /** Lists the files that an export has written, so that the next one knows which it may replace or delete. */
 const MANIFEST = '.shoal-export';

@@ -8,9 +8,10 @@ import { SUMMARY_PATH } from '../../../protocol/stacks/exported-files.ts';
 import { CliError } from '../cli-error.ts';
 import { type Kind, keysOf, STORED, type TextRule, titleOf, type Values } from './kind.ts';
 import { entryKinds } from './kinds/index.ts';
-import { copiedDirectories, sourceKind } from './kinds/source.ts';
+import { copiedDirectories } from './kinds/read-source.ts';
+import { sourceKind } from './kinds/source.ts';
 import { hasSection, type Mesh, type Scope } from './mesh.ts';
-import { ENV_PREFIX } from './read-files.ts';
+import { ENV_PREFIX } from './read-text.ts';
 import {
   exportedValues,
   isHidden,

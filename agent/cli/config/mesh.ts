@@ -118,7 +118,8 @@ export class Mesh {
 /** Says why a stack is not part of the configuration. */
 export function whyTemporary({ preview, fork, expiresAt, status }: Stack): string | undefined {
   if (preview ?? fork) return `it is a ${preview ? 'preview' : 'fork'}`;
-  return expiresAt ? 'it expires' : status === 'removing' ? 'it is being removed' : undefined;
+  if (expiresAt) return 'it expires';
+  return status === 'removing' ? 'it is being removed' : undefined;
 }
 
 /** Checks whether a stack has a part that neither its source nor a database has created. */

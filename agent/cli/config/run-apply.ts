@@ -20,9 +20,11 @@ import { inFileForm, MAIN_FILE, SPLIT_SECTIONS } from './export-config.ts';
 import { type Runner, STORED, titleOf, type Values } from './kind.ts';
 import { sourceKind } from './kinds/source.ts';
 import { stackKind } from './kinds/stacks.ts';
-import { type PlanOptions, planApply, type Step } from './plan.ts';
+import { planApply } from './plan.ts';
+import type { PlanOptions } from './planner.ts';
 import type { Config } from './read-files.ts';
 import { readConfig } from './read-files.ts';
+import type { Step } from './step.ts';
 import { isMapping } from './values.ts';
 
 export interface ApplyFileFlags extends PlanOptions {

@@ -23,7 +23,7 @@ export async function runExport(
   { team, stack, output, withValues = false }: ExportFlags,
 ): Promise<void> {
   const api = await session.api();
-  const scope: Scope = stack ? { stack: parseName(stack, 'stack') } : team ? { team: parseName(team, 'team') } : 'mesh';
+  const scope = scopeOf(stack, team);
   // A misspelled name must not give an empty export.
   if (stack) await api.call('getStack', { params: { stack } });
   if (team) await api.call('getTeam', { params: { team } });
@@ -32,12 +32,7 @@ export async function runExport(
   const files = output === undefined ? [] : exportFiles(found, withValues);
   if (output !== undefined) {
     const schema = { path: SCHEMA_FILE, content: Buffer.from(configSchemaText()), mode: 0o644 };
-    writeExport(
-      resolve(output),
-      stack ? `stack ${stack}` : team ? `team ${team}` : 'the mesh',
-      [...files, schema],
-      withValues,
-    );
+    writeExport(resolve(output), describeScope(scope), [...files, schema], withValues);
   }
   const paths = files.map(({ path }) => join(output ?? '', path)).sort();
   const passwords = findPasswords(output === undefined ? [{ path: 'stdout', content: Buffer.from(document) }] : files);
@@ -53,4 +48,14 @@ export async function runExport(
   for (const place of passwords)
     warn(`warning: ${place} seems to have a password; use a variable or a secret before you commit it`);
   if (withValues) warn('warning: the export has the values of variables; keep it out of git');
+}
+
+function scopeOf(stack: string | undefined, team: string | undefined): Scope {
+  if (stack) return { stack: parseName(stack, 'stack') };
+  return team ? { team: parseName(team, 'team') } : 'mesh';
+}
+
+function describeScope(scope: Scope): string {
+  if (scope === 'mesh') return 'the mesh';
+  return 'stack' in scope ? `stack ${scope.stack}` : `team ${scope.team}`;
 }

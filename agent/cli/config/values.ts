@@ -104,7 +104,7 @@ function trim(value: unknown, schema: Schema): unknown {
   return Object.fromEntries(entries.filter(([, part]) => part !== undefined && !isEmpty(part)));
 }
 
-export const trimmed = ({ schema }: Kind, values: Values): Values => trim(values, schema) as Values;
+export const trimmed = ({ schema }: Pick<Kind, 'schema'>, values: Values): Values => trim(values, schema) as Values;
 
 /** Returns what an export has of an entry, or undefined if it has nothing to say. */
 export function exportedValues(kind: Kind, { values, only }: Live): Values | undefined {

@@ -1,6 +1,6 @@
 import { parseDocument } from 'yaml';
 import { CliError } from '../../../agent/cli/cli-error.ts';
-import type { Step } from '../../../agent/cli/config/plan.ts';
+import type { Step } from '../../../agent/cli/config/step.ts';
 import { apiOf, exportOf, planOf, runnerOf } from '../checks/exports.ts';
 import { type Changes, ofDeploy } from '../intent/changes.ts';
 import { policyOf } from '../intent/inventory.ts';

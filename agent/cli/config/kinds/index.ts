@@ -1,5 +1,7 @@
 import type { Kind } from '../kind.ts';
-import { appKinds } from './apps.ts';
+import { appAddressKinds } from './app-addresses.ts';
+import { routeKind } from './app-routes.ts';
+import { appKind } from './apps.ts';
 import { backupKinds } from './backups.ts';
 import { hostKinds, sharedKinds } from './infrastructure.ts';
 import { declaredKinds } from './resources.ts';
@@ -19,7 +21,9 @@ export const entryKinds: readonly Kind[] = [
   ...volumeKinds.beforeApps,
   ...stackParts.beforeApps,
   sourceKind,
-  ...appKinds,
+  appKind,
+  routeKind,
+  ...appAddressKinds,
   ...volumeKinds.afterApps,
   ...stackParts.afterApps,
   ...backupKinds,

@@ -97,8 +97,10 @@ const AFTER_COLLECTIONS = ['console'];
 const AT_THE_END = ['oidc', 'sign-in-policy'];
 
 /** Other settings come first, because items use them, as an e-mail channel uses the SMTP server. */
-const rankOf = ({ name, collection }: ResourceKind): number =>
-  AFTER_COLLECTIONS.includes(name) ? 2 : collection ? 1 : 0;
+function rankOf({ name, collection }: ResourceKind): number {
+  if (AFTER_COLLECTIONS.includes(name)) return 2;
+  return collection ? 1 : 0;
+}
 
 const kindsOf = (isAtTheEnd: boolean): Kind[] =>
   resourceKinds

@@ -14,8 +14,8 @@ import { CliError, usageError } from '../../cli-error.ts';
 import type { Runner } from '../kind.ts';
 import { defineKind, type Kind, refuseChange, STORED, storedOf } from '../kind.ts';
 import { isOwnPart, type Mesh, whyTemporary } from '../mesh.ts';
-import { OVERRIDABLE_FIELDS, runningVersionOf } from './apps.ts';
-import { loginOmissions, withoutGeneratedKey } from './source.ts';
+import { OVERRIDABLE_FIELDS, runningVersionOf } from './read-app.ts';
+import { loginOmissions, withoutGeneratedKey } from './read-source.ts';
 
 /** Lists the overrides that neither the entry of an app nor that of a route can express. */
 const overrideOmissions = ({ overrides = [] }: Stack): string[] =>

@@ -6,7 +6,7 @@ import { failoverDelaysMs } from '../../../../protocol/storage/standby-age.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
 import { defineKind, type Kind, type Live, refuseChange, type Update } from '../kind.ts';
 import { isOwnPart, type Mesh } from '../mesh.ts';
-import { runningVersionOf } from './apps.ts';
+import { runningVersionOf } from './read-app.ts';
 
 type Names = readonly string[];
 
@@ -83,6 +83,12 @@ function failoverNotes({ change, values, before }: Update<Type.Static<typeof Vol
   return change.autoFailover ? [formatMessage(msg('standbys.auto-terms', { delay: writeDuration(delayMs) }))] : [];
 }
 
+/** Returns the `only` of a volume's settings. A Compose file can set them too, so for a volume of a source an omitted one is kept. */
+function exportedFieldsOf(place: Place, volume: Volume): string[] | undefined {
+  if (isLeftOver(place, volume)) return [];
+  return place === ofSource ? SETTING_NAMES : undefined;
+}
+
 const settingsIn = (place: Place): Kind =>
   defineKind({
     noun: place.noun,
@@ -95,8 +101,7 @@ const settingsIn = (place: Place): Kind =>
     read: (mesh) =>
       mesh.fromItems(mesh.list('listVolumes'), async (volume, stack) => {
         const name = await place.nameOf(volume, stack, mesh);
-        // A Compose file can set these too, so an omitted one is kept.
-        const only = isLeftOver(place, volume) ? [] : place === ofSource ? SETTING_NAMES : undefined;
+        const only = exportedFieldsOf(place, volume);
         return name === undefined ? undefined : { names: [stack.name, name], values: volume, only };
       }),
     review: async (update) => ({ notes: failoverNotes(update) }),
