@@ -7,6 +7,7 @@ import { forFlag, usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { readFileOrDirectory } from '../local-directory.ts';
 import { readText } from '../local-file.ts';
+import { parseRoleCheck } from '../parse/checks.ts';
 import {
   parseAffinity,
   parseConstraint,
@@ -17,7 +18,7 @@ import {
   parseVolume,
 } from '../parse/container.ts';
 import { parseSecret } from '../parse/secret.ts';
-import { type DraftSpec, describesVersion, parseRoleCheck, type SpecFlags, specFromFlags } from '../parse/spec.ts';
+import { type DraftSpec, describesVersion, type SpecFlags, specFromFlags } from '../parse/spec.ts';
 import { parseSpecFile, type SpecFile } from '../parse/spec-file.ts';
 import {
   type AppName,

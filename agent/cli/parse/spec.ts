@@ -1,9 +1,8 @@
-import { formatMessage } from '../../../protocol/messages/message.ts';
-import type { RoleSpec, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
+import type { VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
 import type { Priority } from '../../../protocol/workloads/priority.ts';
-import { readRoleFlag } from '../../../protocol/workloads/role-settings.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { optionsFromFlags } from '../flags/container-options.ts';
+import { type CheckFlags, healthFromFlags, healthTimingFromFlags, rolesFromFlags } from './checks.ts';
 import { mergeFiles, parseConfigFile, type ReadFile } from './config-file.ts';
 import {
   parseAffinity,
@@ -17,10 +16,19 @@ import {
 } from './container.ts';
 import { networksFromFlags } from './networks.ts';
 import { parseSecret } from './secret.ts';
-import { type Limit, parsePair, wholeNumber } from './values.ts';
+import { type Limit, parsePair } from './values.ts';
+
+/*
+ * Builds the spec of a version from an earlier spec and the flags of a command.
+ *
+ * - A field whose flag is omitted stays as it is.
+ * - Environment variables, labels, roles and files are merged with those of the earlier spec. All other values are
+ *   replaced, also lists: one `--publish` replaces all ports.
+ * - A flag that asks for the default removes its field, as `--memory none` and `--priority normal` do.
+ */
 
 /** The flags that describe a version. Sizes and durations are already parsed. */
-export interface SpecFlags {
+export interface SpecFlags extends CheckFlags {
   readonly image?: string;
   readonly memory?: Limit;
   readonly memoryReservation?: Limit;
@@ -43,19 +51,6 @@ export interface SpecFlags {
   readonly maxPerHost?: number;
   readonly priority?: Priority;
   readonly allowWorkers?: boolean;
-  readonly healthCmd?: string;
-  readonly healthHttp?: string;
-  readonly healthTcp?: string;
-  /** `--no-health` sets this to false. */
-  readonly health?: boolean;
-  readonly healthInterval?: number;
-  readonly healthTimeout?: number;
-  readonly healthRetries?: number;
-  readonly healthStartPeriod?: number;
-  readonly role?: readonly string[];
-  readonly sharedRole?: readonly string[];
-  /** `--no-roles` sets this to false. */
-  readonly roles?: boolean;
   readonly logFile?: readonly string[];
   /** `--no-log-files` sets this to false. */
   readonly logFiles?: boolean;
@@ -72,8 +67,6 @@ export interface SpecFlags {
   readonly description?: string;
 }
 
-const parseHealthPort = wholeNumber('port', 1, 65_535);
-
 /** A spec that may be incomplete. The server reports missing fields. */
 export type DraftSpec = { -readonly [K in keyof VersionSpec]?: VersionSpec[K] };
 
@@ -83,7 +76,149 @@ export interface SpecSources {
   readonly readFile: ReadFile;
 }
 
-const isSet = (value: unknown): boolean => value !== undefined && !(Array.isArray(value) && value.length === 0);
+/**
+ * Applies the flags to a copy of `base`.
+ *
+ * @throws CliError with exit code 2 if a flag has an invalid value
+ */
+export function specFromFlags(
+  base: DraftSpec,
+  flags: SpecFlags,
+  command: readonly string[],
+  sources: SpecSources,
+): DraftSpec {
+  const spec = { ...base };
+  applyNetworking(spec, flags);
+  if (flags.image !== undefined) spec.image = flags.image;
+  applyResources(spec, flags);
+  if (isSet(flags.publish)) spec.ports = flags.publish.flatMap(forFlag('--publish', parsePorts));
+  Object.assign(spec, optionsFromFlags(flags));
+  applyMounts(spec, flags, sources);
+  if (isSet(flags.constraint)) spec.constraints = flags.constraint.map(forFlag('--constraint', parseConstraint));
+  applyEnvironment(spec, flags, sources);
+  applyLabels(spec, flags);
+  applyChecks(spec, flags);
+  applyLogging(spec, flags);
+  applyPlacement(spec, flags);
+  applyLifecycle(spec, flags);
+  if (flags.entrypoint !== undefined) spec.entrypoint = [flags.entrypoint];
+  if (flags.description !== undefined) spec.description = flags.description;
+  if (command.length > 0) spec.command = [...command];
+  return spec;
+}
+
+function applyNetworking(spec: DraftSpec, { network, networkAlias, endpointMode, zoneRouting }: SpecFlags): void {
+  if (isSet(network) || isSet(networkAlias)) {
+    const fields = networksFromFlags(spec, network ?? [], networkAlias ?? []);
+    delete spec.networks;
+    delete spec.networkMode;
+    Object.assign(spec, fields);
+  }
+
+  if (endpointMode === 'vip') delete spec.endpointMode;
+  else if (endpointMode !== undefined) spec.endpointMode = endpointMode;
+
+  if (zoneRouting === 'on') delete spec.zoneRouting;
+  else if (zoneRouting === 'off') spec.zoneRouting = false;
+}
+
+function applyResources(spec: DraftSpec, { memory, memoryReservation, cpu, cpuReservation }: SpecFlags): void {
+  if (memory === 'none') delete spec.memoryBytes;
+  else if (memory !== undefined) spec.memoryBytes = memory;
+
+  if (memoryReservation === 'none') delete spec.memoryReservationBytes;
+  else if (memoryReservation !== undefined) spec.memoryReservationBytes = memoryReservation;
+
+  if (cpu !== undefined) spec.cpuMilli = cpu;
+
+  if (cpuReservation === 'none') delete spec.cpuReservationMilli;
+  else if (cpuReservation !== undefined) spec.cpuReservationMilli = cpuReservation;
+}
+
+function applyMounts(spec: DraftSpec, { volume, scratch, configFile, secret }: SpecFlags, sources: SpecSources): void {
+  if (isSet(volume)) replaceVolumes(spec, volume);
+  if (isSet(scratch)) spec.scratch = scratch.map(forFlag('--scratch', parseScratch));
+  if (isSet(configFile)) {
+    const added = configFile.flatMap(forFlag('--config-file', (text) => parseConfigFile(text, sources.readFile)));
+    spec.files = mergeFiles(spec.files ?? [], added);
+  }
+  if (isSet(secret)) spec.secrets = secret.map(forFlag('--secret', parseSecret));
+}
+
+/** `--volume` replaces both the volumes and the bind mounts. A value that starts with a slash is a bind mount. */
+function replaceVolumes(spec: DraftSpec, texts: readonly string[]): void {
+  const { binds, volumes } = Object.groupBy(texts, (text) => (text.startsWith('/') ? 'binds' : 'volumes'));
+  if (binds === undefined) delete spec.binds;
+  else spec.binds = binds;
+
+  if (volumes === undefined) delete spec.volumes;
+  else spec.volumes = volumes.map(forFlag('--volume', parseVolume));
+}
+
+/** For the same variable, `--env` wins over `--env-file`, and that over the earlier spec. */
+function applyEnvironment(spec: DraftSpec, { env = [], envFile = [] }: SpecFlags, sources: SpecSources): void {
+  if (env.length === 0 && envFile.length === 0) return;
+  const readEnvFile = (path: string) => parseEnvFile(textOf(sources.readFile(path)), sources.env);
+  const fromFiles = envFile.flatMap(forFlag('--env-file', readEnvFile));
+  const fromFlags = env.map(forFlag('--env', (text) => parseEnv(text, sources.env)));
+  spec.env = { ...spec.env, ...Object.fromEntries([...fromFiles, ...fromFlags]) };
+}
+
+function textOf(content: ReturnType<ReadFile>): string {
+  if (content instanceof Uint8Array) return new TextDecoder().decode(content);
+  throw usageError('expected a file, not a directory');
+}
+
+function applyLabels(spec: DraftSpec, { label }: SpecFlags): void {
+  if (!isSet(label)) return;
+  const pairs = label.map(forFlag('--label', (text) => parsePair(text, 'label')));
+  spec.labels = { ...spec.labels, ...Object.fromEntries(pairs) };
+}
+
+function applyChecks(spec: DraftSpec, flags: CheckFlags): void {
+  const health = healthFromFlags(flags, spec.health);
+  // If the spec has no health check of its own, the timing applies to the one in the image.
+  const imageHealth = { ...spec.imageHealth, ...healthTimingFromFlags(flags) };
+  delete spec.imageHealth;
+  if (health !== undefined) spec.health = health;
+  else if (Object.keys(imageHealth).length > 0) spec.imageHealth = imageHealth;
+
+  if (flags.roles === false) delete spec.roles;
+  if (isSet(flags.role) || isSet(flags.sharedRole)) spec.roles = rolesFromFlags(flags, spec.roles);
+}
+
+function applyLogging(spec: DraftSpec, { logFiles, logFile, devLog }: SpecFlags): void {
+  if (logFiles === false) delete spec.logFiles;
+  if (isSet(logFile)) spec.logFiles = [...logFile];
+
+  if (devLog === false) delete spec.devLog;
+  else if (devLog === true) spec.devLog = true;
+}
+
+function applyPlacement(spec: DraftSpec, { allowWorkers, affinity, spread, maxPerHost, priority }: SpecFlags): void {
+  if (allowWorkers === false) delete spec.allowWorkers;
+  else if (allowWorkers === true) spec.allowWorkers = true;
+
+  if (isSet(affinity)) spec.affinity = affinity.map(forFlag('--affinity', parseAffinity));
+  if (isSet(spread)) spec.spread = spread.map(forFlag('--spread', parseSpread));
+  if (maxPerHost !== undefined) spec.maxPerHost = maxPerHost;
+
+  if (priority === 'normal') delete spec.priority;
+  else if (priority !== undefined) spec.priority = priority;
+}
+
+function applyLifecycle(spec: DraftSpec, flags: SpecFlags): void {
+  if (flags.restart !== undefined) spec.restart = flags.restart;
+  if (flags.init === false) spec.init = false;
+  if (flags.stopSignal !== undefined) spec.stopSignal = flags.stopSignal;
+  if (flags.stopGrace !== undefined) spec.stopGraceMs = flags.stopGrace;
+  if (flags.retries !== undefined) spec.retries = flags.retries;
+  if (flags.runTimeout !== undefined) spec.timeoutMs = flags.runTimeout;
+}
+
+/** Checks whether a flag was given. A repeatable one needs at least one value. */
+const isSet = <T>(value: T | undefined): value is T =>
+  value !== undefined && !(Array.isArray(value) && value.length === 0);
 
 /** Returns whether any flag, or a command, describes a new version. */
 export const describesVersion = (flags: SpecFlags, command: readonly string[]): boolean =>
@@ -95,6 +230,7 @@ export const describesVersion = (flags: SpecFlags, command: readonly string[]): 
   Object.keys(optionsFromFlags(flags)).length > 0 ||
   SPEC_FLAGS.some((flag) => isSet(flags[flag]));
 
+/** The flags that describe a version whenever they are given. `describesVersion` checks those such as `--no-init` itself. */
 const SPEC_FLAGS = [
   'image',
   'memory',
@@ -138,166 +274,3 @@ const SPEC_FLAGS = [
   'entrypoint',
   'description',
 ] as const satisfies readonly (keyof SpecFlags)[];
-
-function environment(flags: SpecFlags, sources: SpecSources): Record<string, string> {
-  const files = (flags.envFile ?? []).flatMap(
-    forFlag('--env-file', (path) => parseEnvFile(textOf(sources.readFile(path)), sources.env)),
-  );
-  const variables = (flags.env ?? []).map(forFlag('--env', (text) => parseEnv(text, sources.env)));
-  return Object.fromEntries([...files, ...variables]);
-}
-
-function textOf(content: ReturnType<ReadFile>): string {
-  if (content instanceof Uint8Array) return new TextDecoder().decode(content);
-  throw usageError('expected a file, not a directory');
-}
-
-/** Returns the kind of health check that the flags select, or else that of `base`. */
-function healthCheckType(flags: SpecFlags, base: VersionSpec['health']): VersionSpec['health'] {
-  const given = [flags.healthCmd, flags.healthHttp, flags.healthTcp].filter((flag) => flag !== undefined);
-  if (given.length + Number(flags.health === false) > 1) {
-    throw usageError('use only one of --health-cmd, --health-http, --health-tcp and --no-health');
-  }
-  if (flags.health === false) return { none: true };
-  if (flags.healthCmd !== undefined) return { command: ['/bin/sh', '-c', flags.healthCmd] };
-  if (flags.healthTcp !== undefined)
-    return { tcp: { port: forFlag('--health-tcp', parseHealthPort)(flags.healthTcp) } };
-  if (flags.healthHttp !== undefined) {
-    const slash = flags.healthHttp.indexOf('/');
-    const port = slash < 0 ? flags.healthHttp : flags.healthHttp.slice(0, slash);
-    return {
-      http: {
-        port: forFlag('--health-http', parseHealthPort)(port),
-        ...(slash < 0 ? {} : { path: flags.healthHttp.slice(slash) }),
-      },
-    };
-  }
-  const { command, http, tcp, none } = base ?? {};
-  if (command !== undefined) return { command };
-  if (http !== undefined) return { http };
-  return tcp === undefined ? (none === undefined ? undefined : { none }) : { tcp };
-}
-
-function health(flags: SpecFlags, base: VersionSpec['health']): VersionSpec['health'] {
-  const kind = healthCheckType(flags, base);
-  if (kind === undefined || kind.none === true) return kind;
-  const { command: _c, http: _h, tcp: _t, none: _n, ...times } = base ?? {};
-  return { ...times, ...kind, ...healthTiming(flags) };
-}
-
-function healthTiming(flags: SpecFlags) {
-  return {
-    ...(flags.healthInterval === undefined ? {} : { intervalMs: flags.healthInterval }),
-    ...(flags.healthTimeout === undefined ? {} : { timeoutMs: flags.healthTimeout }),
-    ...(flags.healthRetries === undefined ? {} : { retries: flags.healthRetries }),
-    ...(flags.healthStartPeriod === undefined ? {} : { startPeriodMs: flags.healthStartPeriod }),
-  };
-}
-
-/** Parses the value of `--role` or `--shared-role`. */
-export function parseRoleCheck(text: string): RoleSpec {
-  const read = readRoleFlag(text);
-  if (!read.ok) throw usageError(formatMessage(read.message));
-  return read.role;
-}
-
-/** A flag replaces the check of the role with its name. The timing, which only a file can set, stays. */
-function rolesFromFlags(flags: SpecFlags, kept: readonly RoleSpec[] = []): RoleSpec[] {
-  const given = [
-    ...(flags.role ?? []).map(forFlag('--role', parseRoleCheck)),
-    ...(flags.sharedRole ?? [])
-      .map(forFlag('--shared-role', parseRoleCheck))
-      .map((role) => ({ ...role, shared: true })),
-  ].map((role) => {
-    const { command: _c, http: _h, tcp: _t, shared: _s, ...timing } = kept.find(({ name }) => name === role.name) ?? {};
-    return { ...timing, ...role };
-  });
-  const all = [...kept.filter(({ name }) => given.every((role) => role.name !== name)), ...given];
-  return all.sort((a, b) => a.name.localeCompare(b.name, 'en'));
-}
-
-/**
- * Applies the flags to `base`. Environment variables, labels, roles and files are merged. All other values are replaced.
- *
- * @throws CliError with exit code 2 if a flag has an invalid value
- */
-export function specFromFlags(
-  base: DraftSpec,
-  flags: SpecFlags,
-  command: readonly string[],
-  sources: SpecSources,
-): DraftSpec {
-  const { networks: _networks, networkMode: _mode, ...others } = base;
-  const spec: DraftSpec =
-    isSet(flags.network) || isSet(flags.networkAlias)
-      ? { ...others, ...networksFromFlags(base, flags.network ?? [], flags.networkAlias ?? []) }
-      : { ...base };
-  if (flags.endpointMode === 'vip') delete spec.endpointMode;
-  else if (flags.endpointMode !== undefined) spec.endpointMode = flags.endpointMode;
-  if (flags.zoneRouting === 'on') delete spec.zoneRouting;
-  else if (flags.zoneRouting === 'off') spec.zoneRouting = false;
-  if (flags.image !== undefined) spec.image = flags.image;
-  if (flags.memory === 'none') delete spec.memoryBytes;
-  else if (flags.memory !== undefined) spec.memoryBytes = flags.memory;
-  if (flags.memoryReservation === 'none') delete spec.memoryReservationBytes;
-  else if (flags.memoryReservation !== undefined) spec.memoryReservationBytes = flags.memoryReservation;
-  if (flags.cpu !== undefined) spec.cpuMilli = flags.cpu;
-  if (flags.cpuReservation === 'none') delete spec.cpuReservationMilli;
-  else if (flags.cpuReservation !== undefined) spec.cpuReservationMilli = flags.cpuReservation;
-  if (isSet(flags.publish)) spec.ports = (flags.publish ?? []).flatMap(forFlag('--publish', parsePorts));
-  Object.assign(spec, optionsFromFlags(flags));
-  if (isSet(flags.volume)) {
-    const { binds, volumes } = Object.groupBy(flags.volume ?? [], (text) =>
-      text.startsWith('/') ? 'binds' : 'volumes',
-    );
-    if (binds === undefined) delete spec.binds;
-    else spec.binds = binds;
-    if (volumes === undefined) delete spec.volumes;
-    else spec.volumes = volumes.map(forFlag('--volume', parseVolume));
-  }
-  if (isSet(flags.scratch)) spec.scratch = (flags.scratch ?? []).map(forFlag('--scratch', parseScratch));
-  if (isSet(flags.configFile)) {
-    const added = (flags.configFile ?? []).flatMap(
-      forFlag('--config-file', (text) => parseConfigFile(text, sources.readFile)),
-    );
-    spec.files = mergeFiles(base.files ?? [], added);
-  }
-  if (isSet(flags.secret)) spec.secrets = (flags.secret ?? []).map(forFlag('--secret', parseSecret));
-  if (isSet(flags.constraint))
-    spec.constraints = (flags.constraint ?? []).map(forFlag('--constraint', parseConstraint));
-  if (isSet(flags.env) || isSet(flags.envFile)) spec.env = { ...base.env, ...environment(flags, sources) };
-  if (isSet(flags.label)) {
-    spec.labels = {
-      ...base.labels,
-      ...Object.fromEntries((flags.label ?? []).map(forFlag('--label', (text) => parsePair(text, 'label')))),
-    };
-  }
-  const check = health(flags, base.health);
-  const imageHealth = { ...base.imageHealth, ...healthTiming(flags) };
-  delete spec.imageHealth;
-  if (check !== undefined) spec.health = check;
-  else if (Object.keys(imageHealth).length > 0) spec.imageHealth = imageHealth;
-  if (flags.roles === false) delete spec.roles;
-  if (isSet(flags.role) || isSet(flags.sharedRole)) spec.roles = rolesFromFlags(flags, spec.roles);
-  if (flags.logFiles === false) delete spec.logFiles;
-  if (isSet(flags.logFile)) spec.logFiles = [...(flags.logFile ?? [])];
-  if (flags.allowWorkers === false) delete spec.allowWorkers;
-  else if (flags.allowWorkers === true) spec.allowWorkers = true;
-  if (flags.devLog === false) delete spec.devLog;
-  else if (flags.devLog === true) spec.devLog = true;
-  if (isSet(flags.affinity)) spec.affinity = (flags.affinity ?? []).map(forFlag('--affinity', parseAffinity));
-  if (isSet(flags.spread)) spec.spread = (flags.spread ?? []).map(forFlag('--spread', parseSpread));
-  if (flags.maxPerHost !== undefined) spec.maxPerHost = flags.maxPerHost;
-  if (flags.priority === 'normal') delete spec.priority;
-  else if (flags.priority !== undefined) spec.priority = flags.priority;
-  if (flags.restart !== undefined) spec.restart = flags.restart;
-  if (flags.init === false) spec.init = false;
-  if (flags.stopSignal !== undefined) spec.stopSignal = flags.stopSignal;
-  if (flags.stopGrace !== undefined) spec.stopGraceMs = flags.stopGrace;
-  if (flags.retries !== undefined) spec.retries = flags.retries;
-  if (flags.runTimeout !== undefined) spec.timeoutMs = flags.runTimeout;
-  if (flags.entrypoint !== undefined) spec.entrypoint = [flags.entrypoint];
-  if (flags.description !== undefined) spec.description = flags.description;
-  if (command.length > 0) spec.command = [...command];
-  return spec;
-}
