@@ -26,7 +26,8 @@ import { dialJoin } from '../foundation/mesh/libp2p/join.ts';
 import { storeRecords } from '../foundation/mesh/mesh-disk.ts';
 import { findOverlappingRoute } from '../traffic/network/core/address-range.ts';
 import { readHostRoutes } from '../traffic/network/host-routes.ts';
-import { type AgentConfig, multiaddrOf } from './config.ts';
+import { multiaddrOf } from './address-settings.ts';
+import type { AgentConfig } from './config.ts';
 import { dataFiles, type MeshFile, writeAdminToken, writeMeshFile, writeMeshKey } from './data-dir.ts';
 import { writeKnownPeers } from './known-peers.ts';
 

@@ -62,11 +62,11 @@ import { COPIES, DiskMountFiles } from '../workloads/runtime/disk-mount-files.ts
 import { NetProber } from '../workloads/runtime/net-prober.ts';
 import { createMachine, freeDiskBytes } from '../workloads/runtime/system-machine.ts';
 import { TmpfsSecretFiles } from '../workloads/secrets/tmpfs-secret-files.ts';
+import { multiaddrOf } from './address-settings.ts';
 import { apiAddress, serverNames } from './api-address.ts';
 import type { Services } from './assemble.ts';
 import { assemble } from './assemble.ts';
 import type { AgentConfig } from './config.ts';
-import { multiaddrOf } from './config.ts';
 import { listConsoleFiles } from './console-files.ts';
 import { dataFiles, readMeshFile, readMeshKey, writeAdminToken } from './data-dir.ts';
 import { maintainPeers } from './known-peers.ts';

@@ -77,7 +77,7 @@ export const notShared = {
     problems/disks:FULL_MARK_MAX
     audit/segment-store:WAITING_MAX registry/buckets:PREVIOUS_MAX
     audit/verifier:PROBLEMS_PER_HOST_MAX backups/archive:ENTRY_MAX_BYTES backups/read-mesh-archive:RECORDS_MAX_BYTES daemon/config:CORES_MAX
-    daemon/config:PEERS_MAX daemon/config:STARTUP_LABELS_MAX daemon/console-files:LEVELS_MAX daemon/open-store:PAGES_MAX
+    daemon/address-settings:PEERS_MAX daemon/config:STARTUP_LABELS_MAX daemon/console-files:LEVELS_MAX daemon/open-store:PAGES_MAX
     hosts/token-issuer:MAX_ADDRESSES keys/key-ring:WAITING_WRITES_MAX mesh/check-record:ANCESTORS_MAX
     mesh/gossip-limits:gossipLimits mesh/gossip-schemas:LIST_MAX mesh/history:HISTORY_MAX mesh/hlc:COUNTER_MAX mesh/liveness:INCARNATION_MAX
     mesh/stream-opening:PREFIX_BYTES_MAX mesh/sync-limits:syncLimits mesh/tombstone-packer:NUMBERED_MAX network/control-server:CONNECTIONS_MAX

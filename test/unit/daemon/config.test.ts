@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { multiaddrOf, readConfig } from '../../../agent/daemon/config.ts';
+import { multiaddrOf } from '../../../agent/daemon/address-settings.ts';
+import { readConfig } from '../../../agent/daemon/config.ts';
 
 const read = (env: Record<string, string>) => readConfig(env, { name: 'h1' }, {});
 
