@@ -12,7 +12,7 @@ import { checkDifferences } from './mapping/check-differences.ts';
 import { checkKeys } from './mapping/check-keys.ts';
 import { compact, uniqueBy } from './mapping/compact.ts';
 import { HEALTH_DEFAULTS, mapContainer, mapHealth, mapHealthTiming } from './mapping/container.ts';
-import type { App, Context, MapOptions } from './mapping/context.ts';
+import type { App, Context, MapOptions, Route } from './mapping/context.ts';
 import { containersOf, isJob } from './mapping/context.ts';
 import { mapDeployment, mapPlacement } from './mapping/deployment.ts';
 import { checkDockerSocket } from './mapping/docker-socket.ts';
@@ -30,7 +30,6 @@ import { checkDocument, originsOf } from './mapping/origins.ts';
 import { certificateLabelOf } from './mapping/own-proxy.ts';
 import { mapPorts } from './mapping/ports.ts';
 import { mapRoutes } from './mapping/routes.ts';
-import type { Route } from './mapping/traefik.ts';
 import { labelsOf } from './mapping/traefik-routers.ts';
 import type { Project } from './project.ts';
 

@@ -1,4 +1,4 @@
-import type { Route } from './traefik.ts';
+import type { Route } from './context.ts';
 
 /** Identifies the requests that a route gets. */
 export const addressOf = ({ protocol = 'http', host, path, port, targetPort, internal }: Route): string =>

@@ -4,10 +4,9 @@ import { hasAccessRule } from '../../schemas/traffic/route-policy.ts';
 import { keepsOwnRule, OWN_RULES_LABEL } from '../../traffic/route-policies.ts';
 import { formatRoute } from '../../traffic/route-syntax.ts';
 import type { AccessRules } from './access-rules.ts';
-import { type App, containersOf } from './context.ts';
+import { type App, containersOf, type Route } from './context.ts';
 import type { Field } from './field.ts';
 import { portsOf } from './ports.ts';
-import type { Route } from './traefik.ts';
 
 /**
  * Refuses the routes and ports of an app that would admit clients whom the project's rules refuse under Docker Compose.

@@ -1,3 +1,4 @@
+import type { StackApp } from '../../schemas/stacks/stack-document.ts';
 import type { AppMode } from '../../schemas/workloads/app.ts';
 import type { Project, ProjectFiles } from '../project.ts';
 import type { Field } from './field.ts';
@@ -45,3 +46,5 @@ export function customNameOf({ project }: Context, definition: Field): string | 
   if (definition.get('external').flag()) return name ?? definition.key;
   return name === `${project.name}_${definition.key}` ? undefined : name;
 }
+
+export type Route = NonNullable<StackApp['routes']>[number];

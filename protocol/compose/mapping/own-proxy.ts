@@ -4,12 +4,12 @@ import { NO_TIMEOUT_MS } from '../../schemas/traffic/route.ts';
 import { formatRoute, isDnsName } from '../../traffic/route-syntax.ts';
 import { compact } from './compact.ts';
 import { configurationTextsOf } from './configuration-texts.ts';
-import type { Context } from './context.ts';
+import type { Context, Route } from './context.ts';
 import { socketMountOf } from './docker-socket.ts';
 import type { Field } from './field.ts';
 import { hashedName } from './names.ts';
 import { publicPortOf } from './ports.ts';
-import type { ProxyFinder, Route } from './traefik.ts';
+import type { ProxyFinder } from './traefik.ts';
 import { labelsOf } from './traefik-routers.ts';
 
 type Routes = ReadonlyMap<Field, readonly Route[]>;

@@ -5,11 +5,11 @@ import { readRoute, readRouteEntry } from '../../traffic/route-settings.ts';
 import { formatRoute } from '../../traffic/route-syntax.ts';
 import { addressOf } from './address-of.ts';
 import { uniqueBy } from './compact.ts';
-import type { Context } from './context.ts';
+import type { Context, Route } from './context.ts';
 import type { Field, Notices } from './field.ts';
 import { appNameOf } from './names.ts';
 import { impliedHttpRoutesOf, proxyFinderOf, suggestPassThrough, withImpliedTls } from './own-proxy.ts';
-import { mapTraefikLabels, type Route } from './traefik.ts';
+import { mapTraefikLabels } from './traefik.ts';
 
 /** Checks whether `APP=NAME:PORT` names a service, by its key in the file or by the name of its app. */
 export const isRouteOf = (text: string, key: string): boolean =>

@@ -200,3 +200,18 @@ export function routersOf(service: Field, defined: Definitions, findApp: AppFind
     return [];
   });
 }
+
+/** Returns the port that a router forwards to: the one in its labels, or else the only one of its service. NaN if it is unknown. */
+export const portOf = (service: Field, router: Router): number => Number(router.port ?? onlyPortOf(service));
+
+function onlyPortOf(service: Field): string | undefined {
+  const targets = service
+    .get('ports')
+    .items()
+    .flatMap((port) => port.get('target').text() ?? []);
+  const ports = new Set([...service.get('expose').texts(), ...targets].map((port) => port.replace('/tcp', '')));
+  return ports.size === 1 ? [...ports][0] : undefined;
+}
+
+export const strippedPrefixesOf = ({ middleware }: Router): string[] =>
+  middleware.flatMap(({ effect }) => effect?.strippedPrefixes ?? []);

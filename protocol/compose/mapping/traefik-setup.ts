@@ -84,6 +84,8 @@ function readTraefik(context: Context, service: Field) {
 
 const hasPublicName = (names: readonly string[]) => names.length === 0 || names.some((name) => PUBLIC_NAME.test(name));
 
+export type TraefikSetup = ReturnType<typeof traefikSetupOf>;
+
 /** Returns the settings that guard every router, and a check of whether everyone can reach a router. */
 export function traefikSetupOf(context: Context) {
   const all = context.services.filter(isTraefik).map((service) => readTraefik(context, service));

@@ -17,6 +17,17 @@ export interface Target {
   readonly guards: readonly string[];
 }
 
+/** Groups the matches of routers by their address. */
+export function targetsOf(routers: readonly Router[]): Target[] {
+  const entries = routers.flatMap((router) => (router.matches ?? []).map((match) => ({ router, match })));
+  const groups = Map.groupBy(entries, ({ match }) => `${match.host} ${match.path ?? ''}`);
+  const targets = [...groups.values()].map((group) => {
+    const routersOfAddress = group.map(({ router }) => router);
+    return targetOf(group[0]?.match ?? {}, routersOfAddress);
+  });
+  return targets.map((target) => withWiderGuards(target, targets));
+}
+
 /** Checks whether a policy keeps some requests from the app. */
 export const isRestrictive = (policy: RoutePolicy): boolean =>
   hasAccessRule(policy) || (policy.rateLimit ?? policy.redirect) !== undefined;
@@ -35,7 +46,7 @@ function combine(left: RoutePolicy, right: RoutePolicy): RoutePolicy | undefined
 }
 
 /** Traefik needs one router for HTTP and one for HTTPS, where Shoal has one route. It gets the middleware of both. */
-export function targetOf({ host = '', path = '' }: Match, routers: readonly Router[]): Target {
+function targetOf({ host = '', path = '' }: Match, routers: readonly Router[]): Target {
   let policy: RoutePolicy = {};
   let isRedirected = routers.some(({ hasTls }) => hasTls);
   const limits: number[] = [];
@@ -80,7 +91,7 @@ function overrides(router: Router, other: Router): boolean {
 }
 
 /** In Shoal the longest prefix always wins. If Traefik lets a wider, protected router win instead, its middleware must apply. */
-export function withWiderGuards(target: Target, all: readonly Target[]): Target {
+function withWiderGuards(target: Target, all: readonly Target[]): Target {
   const winners = widerThan(target, all)
     .flatMap(({ routers }) => routers)
     .filter((other) => other.middleware.some(({ effect }) => hasAccessRule(effect?.policy ?? {})))
