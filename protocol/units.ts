@@ -57,8 +57,12 @@ export function parseCores(text: string): number | undefined {
 
 /** Formats millicores as cores: `0.25`, `4`. Small values get up to four decimals: `0.0012`. */
 export function formatCores(cpuMilli: number): string {
-  const decimals = cpuMilli >= 100 ? 2 : cpuMilli >= 10 ? 3 : 4;
-  return String(Number((cpuMilli / 1_000).toFixed(decimals)));
+  return String(Number((cpuMilli / 1_000).toFixed(decimalsOfCores(cpuMilli))));
+}
+
+function decimalsOfCores(cpuMilli: number): number {
+  if (cpuMilli >= 100) return 2;
+  return cpuMilli >= 10 ? 3 : 4;
 }
 
 /** Writes millicores as cores: `0.125`, `4`. */

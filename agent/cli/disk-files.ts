@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import type { ProjectFiles } from '../../protocol/compose/project.ts';
 import { usageError } from './cli-error.ts';
@@ -12,13 +12,17 @@ function attempt<Result>(action: () => Result): Result | undefined {
   }
 }
 
+function kindOf(stats: Stats): 'file' | 'directory' | 'other' {
+  if (stats.isFile()) return 'file';
+  return stats.isDirectory() ? 'directory' : 'other';
+}
+
 /** Gives a Compose project access to the client's disk. */
 export const diskFiles: ProjectFiles = {
   stat(path) {
     const stats = attempt(() => statSync(path));
     if (stats === undefined) return undefined;
-    const kind = stats.isFile() ? 'file' : stats.isDirectory() ? 'directory' : 'other';
-    return { kind, sizeBytes: stats.size, mode: stats.mode & 0o7777, uid: stats.uid, gid: stats.gid };
+    return { kind: kindOf(stats), sizeBytes: stats.size, mode: stats.mode & 0o7777, uid: stats.uid, gid: stats.gid };
   },
   // Reading a device or a pipe might never end.
   read: (path) => attempt(() => (statSync(path).isFile() ? readFileSync(path) : undefined)),

@@ -37,8 +37,10 @@ function toModel(node: Node, context: LoadContext): Record<string, Json> {
   return model;
 }
 
-const isEmpty = ({ value }: Node): boolean =>
-  value instanceof Map ? value.size === 0 : Array.isArray(value) ? value.length === 0 : !value;
+function isEmpty({ value }: Node): boolean {
+  if (value instanceof Map) return value.size === 0;
+  return Array.isArray(value) ? value.length === 0 : !value;
+}
 
 function toJson(node: Node, context: LoadContext): Json {
   context.spend('characters', textOf(node).length, node.at);

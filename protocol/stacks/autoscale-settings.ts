@@ -134,8 +134,10 @@ export const targetsOf = (policy: AutoscalePolicy): { readonly metric: Autoscale
     return target === undefined ? [] : { metric, target };
   });
 
-export const settingOf = (metric: AutoscaleMetric): 'cpu' | 'memory' | 'rps' =>
-  metric === 'requestsPerSecond' ? 'rps' : metric.startsWith('cpu') ? 'cpu' : 'memory';
+export function settingOf(metric: AutoscaleMetric): 'cpu' | 'memory' | 'rps' {
+  if (metric === 'requestsPerSecond') return 'rps';
+  return metric.startsWith('cpu') ? 'cpu' : 'memory';
+}
 
 /** Formats the value of a metric for display. */
 export function formatMetric(metric: AutoscaleMetric, value: number): string {

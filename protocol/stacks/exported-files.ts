@@ -1,4 +1,4 @@
-import type { StackExport } from '../schemas/stacks/stack-source.ts';
+import type { StackExport, StackVariable } from '../schemas/stacks/stack-source.ts';
 
 export interface ExportedFile {
   /** A relative path without `..`. */
@@ -19,6 +19,12 @@ export function formatVariable(name: string, value: string): string {
     .replaceAll('\r', '\\r')}"`;
 }
 
+function describeVariable({ name, value, isSecret, origin }: StackVariable): string {
+  if (value !== undefined) return formatVariable(name, value);
+  if (isSecret) return `${name} (secret)`;
+  return origin === 'unset' ? `${name} (unset)` : name;
+}
+
 /** Lists what a source has besides the content of its files. */
 function summaryLines(source: StackExport): string[] {
   const { deploy, commit, files, variables } = source;
@@ -30,15 +36,7 @@ function summaryLines(source: StackExport): string[] {
     profile: source.profiles,
     route: source.routes,
     image: source.images.map(({ service, image }) => `${service}=${image}`),
-    variable: variables.map(({ name, value, isSecret, origin }) =>
-      value !== undefined
-        ? formatVariable(name, value)
-        : isSecret
-          ? `${name} (secret)`
-          : origin === 'unset'
-            ? `${name} (unset)`
-            : name,
-    ),
+    variable: variables.map(describeVariable),
     'not exported': files.flatMap(({ path, kind, contentBase64, isPartial }) => {
       if (kind === 'file') return contentBase64 === undefined ? path : [];
       return isPartial && path !== '.' && !files.some((each) => each.path.startsWith(`${path}/`)) ? `${path}/` : [];

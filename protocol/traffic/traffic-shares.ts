@@ -15,8 +15,10 @@ export function trafficShares(
 ): (replica: Replica) => number {
   if (deployment?.rollout === undefined) return () => 1;
   const { rollout } = deployment;
-  const sideOf = ({ version }: Replica) =>
-    version === deployment.version ? 'new' : rollout.abandoned?.includes(version) ? 'abandoned' : 'old';
+  const sideOf = ({ version }: Replica) => {
+    if (version === deployment.version) return 'new';
+    return rollout.abandoned?.includes(version) ? 'abandoned' : 'old';
+  };
   const sides = Object.groupBy(ready, sideOf);
   const counts = { new: sides.new?.length ?? 0, old: sides.old?.length ?? 0 };
   const percent = newVersionPercent(rollout);

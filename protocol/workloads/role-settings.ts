@@ -27,7 +27,10 @@ const http = like('8008/primary', (text) => {
   const number = port.parse(digits);
   return number === undefined ? undefined : { port: number, ...(path && { path }) };
 });
-const flag = like('true', (text) => (text === 'true' ? true : text === 'false' ? false : undefined));
+const flag = like('true', (text) => {
+  if (text === 'true') return true;
+  return text === 'false' ? false : undefined;
+});
 /** As in Compose's `healthcheck.test`, a string is a shell command. */
 const shell = like('test -e /run/primary', (text) => (text.trim() === '' ? undefined : ['/bin/sh', '-c', text]));
 

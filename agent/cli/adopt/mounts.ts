@@ -38,7 +38,8 @@ function volumeOf({ volumes }: DockerHost, { swarm }: Service, name: string): Vo
 /** Returns the path of the host behind a bind mount, or behind a volume that stands for one. */
 function pathOf({ volumes }: DockerHost, { Type, Name = '', Source }: Mount): string | undefined {
   const { o = '', device } = volumes.get(Name)?.Options ?? {};
-  const path = Type === 'bind' ? Source : /\br?bind\b/.test(o) ? device : undefined;
+  const boundDevice = /\br?bind\b/.test(o) ? device : undefined;
+  const path = Type === 'bind' ? Source : boundDevice;
   return path && posix.resolve(path);
 }
 

@@ -129,21 +129,18 @@ function singleProjectsOf(containers: readonly Container[]): Map<Container, stri
 const stackNameOf = (name: string): string =>
   (name.toLowerCase().match(/[a-z0-9]+/g) ?? ['stack']).join('-').slice(0, 63).replace(/-$/, '');
 
+/** Tells the tasks of Swarm and the containers of Compose from those that were started on their own. */
+function groupOf(container: Container): 'tasks' | 'composed' | 'singles' {
+  const labels = labelsOf(container);
+  if (labels[SERVICE_LABEL]) return 'tasks';
+  // The project's label does not tell, because an image that Compose has built has it too.
+  return labels[`${COMPOSE}container-number`] ? 'composed' : 'singles';
+}
+
 /** Groups what runs outside Shoal into projects, in the order of their names. */
 export function projectsOf(host: DockerHost, files: ProjectFiles): Project[] {
   const unmanaged = host.containers.filter((each) => !isManaged(each) && labelsOf(each)[`${COMPOSE}oneoff`] !== 'True');
-  const {
-    tasks = [],
-    composed = [],
-    singles = [],
-  } = Object.groupBy(unmanaged, (each) => {
-    // An image that Compose has built has the project's label too.
-    return labelsOf(each)[SERVICE_LABEL]
-      ? 'tasks'
-      : labelsOf(each)[`${COMPOSE}container-number`]
-        ? 'composed'
-        : 'singles';
-  });
+  const { tasks = [], composed = [], singles = [] } = Object.groupBy(unmanaged, groupOf);
   const singleProjects = singleProjectsOf(singles);
   const numberOf = (container: Container) => Number(labelsOf(container)[`${COMPOSE}container-number`] ?? 0);
   const serviceOf = (key: string, [first, ...rest]: readonly Container[]): Service[] =>

@@ -39,9 +39,13 @@ export async function resolveTarget(flags: TargetFlags, env: Env): Promise<Targe
     urls,
     token: givenFile === undefined ? readRootToken(local, urls) : readToken(givenFile),
     ca: readCa(chosen?.context.caFile),
-    source:
-      addresses === undefined ? (chosen === undefined ? 'this host' : `context ${chosen.name}`) : 'SHOAL_API or --api',
+    source: describeSource(addresses, chosen?.name),
   };
+}
+
+function describeSource(addresses: string | undefined, context: string | undefined): string {
+  if (addresses !== undefined) return 'SHOAL_API or --api';
+  return context === undefined ? 'this host' : `context ${context}`;
 }
 
 function chooseContext(known: Contexts, named: string | undefined): { name: string; context: Context } | undefined {

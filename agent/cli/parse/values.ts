@@ -130,6 +130,12 @@ export function parseApp(text: string): AppName {
   return { stack: parseName(stack, 'stack'), app: parseAppName(app, 'app') };
 }
 
+/** Parses the argument that limits a list to `STACK` or `STACK/APP`. Without one, the filter is empty. */
+export function parseAppFilter(text: string | undefined): Partial<AppName> {
+  if (text === undefined) return {};
+  return text.includes('/') ? parseApp(text) : { stack: parseName(text, 'stack') };
+}
+
 export function parseDatabase(text: string): { readonly stack: string; readonly database: string } {
   const [stack = '', database, ...rest] = text.split('/');
   if (database === undefined || rest.length > 0)

@@ -80,13 +80,17 @@ export function addSet(command: Command, kind: ResourceKind, handle: Handle): vo
       const column = columns[name];
       return column && `${column.label}: ${cellText(column, saved) || 'removed'}`;
     });
-    const outcome = saved.isNew ? 'created' : changes.length > 0 ? 'updated' : 'unchanged';
-    session.done(`${subjectOf(kind, id)} ${outcome}`, saved);
+    session.done(`${subjectOf(kind, id)} ${outcomeOf(saved)}`, saved);
     for (const change of changes) session.info(`  ${printableLine(change ?? '')}`);
     if (!session.options.json && !session.options.quiet) printTables(session, kind, saved);
     const [next = kind.tables && 'show'] = Object.keys(kind.actions ?? {});
     if (next !== undefined) session.suggest(commandLineOf(kind, next, id));
   });
+}
+
+function outcomeOf({ isNew, changed }: Awaited<ReturnType<typeof save>>): string {
+  if (isNew) return 'created';
+  return changed.length > 0 ? 'updated' : 'unchanged';
 }
 
 /** Gives a command the flags and the handler of an action. */

@@ -49,7 +49,8 @@ function withoutPasswords({ model, document }: Pick<ReturnType<typeof checkTempl
   ]);
   const text = JSON.stringify({ model, document }, (key, value: unknown) => {
     if (isMapping(value) && pluginOptions.has(value)) return MASK;
-    return key !== 'basicAuth' ? value : Array.isArray(value) ? value.map(mask) : mask(value);
+    if (key !== 'basicAuth') return value;
+    return Array.isArray(value) ? value.map(mask) : mask(value);
   });
   return JSON.parse(text) as { model: typeof model; document: typeof document };
 }

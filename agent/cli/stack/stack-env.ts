@@ -28,12 +28,20 @@ const ORIGINS: Readonly<Record<StackVariable['origin'], string>> = {
   unset: 'not set',
 };
 
+function statusOf({ isPending, isUsed }: StackVariable): string {
+  if (isPending) return 'not deployed';
+  return isUsed ? 'used' : 'unused';
+}
+
+function shownValueOf({ value, isSecret }: StackVariable): string | undefined {
+  if (isSecret) return '(secret)';
+  return value === undefined ? undefined : formatVariable('', value).slice(1);
+}
+
 /** Runs `shoal stack env ls`. */
 export async function listVariables(session: Session, flags: ValuesFlag, stack: string): Promise<void> {
   const { variables, files, deploy, template } = await fetchSource(session, stack, flags);
   if (deploy !== undefined && files.length + variables.length === 0) throw noSourceError(stack);
-  const shown = ({ value, isSecret }: StackVariable) =>
-    isSecret ? '(secret)' : value === undefined ? undefined : formatVariable('', value).slice(1);
   const describedBy = ({ name }: StackVariable) => template?.variables.find((each) => each.name === name);
   const originOf = (variable: StackVariable) =>
     /generated|url/.test(describedBy(variable)?.kind ?? '') && variable.origin === 'set'
@@ -43,8 +51,8 @@ export async function listVariables(session: Session, flags: ValuesFlag, stack: 
     [
       { title: 'VARIABLE', cell: ({ name }) => name },
       { title: 'FROM', cell: originOf },
-      { title: 'STATUS', cell: ({ isPending, isUsed }) => (isPending ? 'not deployed' : isUsed ? 'used' : 'unused') },
-      ...(flags.withValues ? [{ title: 'VALUE', cell: shown }] : []),
+      { title: 'STATUS', cell: statusOf },
+      ...(flags.withValues ? [{ title: 'VALUE', cell: shownValueOf }] : []),
       ...(template ? [{ title: 'DESCRIPTION', cell: (each: StackVariable) => describedBy(each)?.description }] : []),
     ],
     variables,

@@ -12,6 +12,8 @@ export function formatAge(timestamp: string | undefined, nowMs: number): string 
   return Number.isNaN(atMs) ? '' : formatDuration(nowMs - atMs);
 }
 
+export const yesNo = (isOn: boolean): string => (isOn ? 'yes' : 'no');
+
 /** Shortens a hash to 12 digits, as Docker does. */
 export const shortHex = (hex: string | undefined): string => (hex ?? '').slice(0, 12);
 

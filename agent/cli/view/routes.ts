@@ -6,7 +6,7 @@ import { writePolicy } from '../../../protocol/traffic/policy-settings.ts';
 import { ruleNamesOf } from '../../../protocol/traffic/route-policies.ts';
 import { formatRoute } from '../../../protocol/traffic/route-syntax.ts';
 import { writeBytes, writeDuration } from '../../../protocol/units.ts';
-import { count } from './format.ts';
+import { count, yesNo } from './format.ts';
 import type { Paint } from './paint.ts';
 import { type Column, fieldLines, tableLines } from './table.ts';
 
@@ -60,8 +60,6 @@ const zoneColumns = (endpoints: readonly RouteEndpoint[]): readonly Column<Route
 
 const fallbackText = (fallback: RouteFallback): string =>
   'app' in fallback ? `${fallback.app}:${fallback.port}` : `fixed response, status ${fallback.status}`;
-
-const yesNo = (isOn: boolean): string => (isOn ? 'yes' : 'no');
 
 function failuresText({ breakerStatuses = [], breakerTimeouts, breakerSlowMs }: RouteOptions): string {
   const slow = breakerSlowMs ? [`responses slower than ${writeDuration(breakerSlowMs)}`] : [];

@@ -8,8 +8,10 @@ export const volumeName = ({ stack, name }: Pick<Volume, 'stack' | 'name'>): str
 export const volumeNames = (volumes: readonly Volume[]): string => volumes.map(volumeName).join(', ');
 
 /** Returns the host, the NFS share or the plugin that holds a volume. */
-export const volumeLocation = ({ nfs, plugin, hostName }: Volume): string | undefined =>
-  nfs ? formatNfsShare(nfs) : plugin ? `${plugin.driver} (plugin)` : hostName;
+export function volumeLocation({ nfs, plugin, hostName }: Volume): string | undefined {
+  if (nfs) return formatNfsShare(nfs);
+  return plugin ? `${plugin.driver} (plugin)` : hostName;
+}
 
 /** Returns a text such as `h2, 40s old`. */
 export function standbyText({ standby }: Volume): string | undefined {

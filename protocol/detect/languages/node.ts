@@ -63,12 +63,7 @@ export function planNode(files: SourceFiles, options: DetectOptions, command?: s
     if (root !== undefined && (root === '.' || program === undefined || (isBuilt && program.includes('/'))))
       return isBuilt || entriesAt(manifest, 'dependencies').length > 0 ? site(root, false) : planStatic(files, options);
   }
-  // Yarn's Plug'n'Play has no node_modules, so only Yarn can start a program.
-  const start = isModernYarn(files)
-    ? (script ?? program) && `yarn ${script ?? program}`
-    : script
-      ? `npm run ${script}`
-      : program;
+  const start = startCommandOf(files, script, program);
   return {
     language: 'node',
     lines: [...nodeStage(files, options), 'ENV HOST=0.0.0.0'],
@@ -76,6 +71,16 @@ export function planNode(files: SourceFiles, options: DetectOptions, command?: s
     start,
     isServer: hasServer || server !== undefined,
   };
+}
+
+function startCommandOf(
+  files: SourceFiles,
+  script: string | undefined,
+  program: string | undefined,
+): string | undefined {
+  // Yarn's Plug'n'Play has no node_modules, so only Yarn can start a program.
+  if (isModernYarn(files)) return (script ?? program) && `yarn ${script ?? program}`;
+  return script ? `npm run ${script}` : program;
 }
 
 function mainProgram(files: SourceFiles, manifest: unknown, isBuilt: boolean): string | undefined {

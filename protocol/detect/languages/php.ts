@@ -108,7 +108,8 @@ function documentRoot(files: SourceFiles): string | undefined {
     !files.has('package.json') &&
     pathsLike(files, /\.php$/).some((path) => path.startsWith(directory));
   if (declared ?? usual) return declared ?? usual;
-  return files.has('index.php') || hasPages('') ? '.' : hasPages('public/') ? 'public' : undefined;
+  if (files.has('index.php') || hasPages('')) return '.';
+  return hasPages('public/') ? 'public' : undefined;
 }
 
 function phpVersion(manifest: unknown): string {

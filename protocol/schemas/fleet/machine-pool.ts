@@ -120,7 +120,10 @@ export const machinePools = resource('machine-pool', {
   computed: {
     state: {
       label: 'State',
-      value: ({ problems, isDeleting }) => (problems.length > 0 ? 'unhealthy' : isDeleting ? 'deleting' : 'ready'),
+      value: ({ problems, isDeleting }) => {
+        if (problems.length > 0) return 'unhealthy';
+        return isDeleting ? 'deleting' : 'ready';
+      },
       states: { ready: ['ok', 'ready'], unhealthy: ['bad', 'unhealthy'], deleting: ['busy', 'deleting'] },
     },
     machineCount: { label: 'Machines', value: ({ machines }) => machines.length },

@@ -96,9 +96,10 @@ export const notificationChannels = resource('notification-channel', {
     ),
   },
   infer({ url = '', recipients, chatId }) {
+    if (recipients) return { format: 'email' as const };
+    if (chatId) return { format: 'telegram' as const };
     const { hostname = '', pathname = '' } = URL.parse(url) ?? {};
-    const ofUrl = formats.find((name) => serviceUrls[name]?.test(hostname + pathname));
-    const format = recipients ? 'email' : chatId ? 'telegram' : ofUrl;
+    const format = formats.find((name) => serviceUrls[name]?.test(hostname + pathname));
     return format === undefined ? {} : { format };
   },
   derived: { host: Type.String({ maxLength: 2_048, description: 'The host of the webhook URL. Empty for e-mail.' }) },

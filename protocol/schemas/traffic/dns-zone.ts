@@ -133,8 +133,10 @@ export const dnsZones = resource('dns-zone', {
       example: 'MESH-ID',
     }),
   },
-  infer: ({ apiToken, server }) =>
-    apiToken ? { provider: 'cloudflare' as const } : server ? { provider: 'rfc2136' as const } : {},
+  infer({ apiToken, server }) {
+    if (apiToken) return { provider: 'cloudflare' as const };
+    return server ? { provider: 'rfc2136' as const } : {};
+  },
   derived: { chosenNameServers: Type.Array(NameServerRecord, { maxItems: dnsLimits.nameServers }) },
   status: {
     state: Type.Enum(['unchecked', 'ok', 'warning', 'failing'], { description: 'The result of the last check.' }),

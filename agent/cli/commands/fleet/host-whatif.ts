@@ -32,12 +32,9 @@ function lossLines({ subject, hosts, isSurvivable, findings, omitted }: Loss, sh
   const name = printableLine(subject === hosts[0] ? subject : `${subject} (${hosts.join(', ')})`);
   const more = omitted + Math.max(0, findings.length - shown);
   const verdict = isSurvivable ? `You can lose ${name}` : `You cannot safely lose ${name}`;
+  const reasonWithoutFindings = isSurvivable ? 'nothing would stop' : 'no host would be left';
   return [
-    findings.length > 0
-      ? `${verdict}:`
-      : isSurvivable
-        ? `${verdict}: nothing would stop.`
-        : `${verdict}: no host would be left.`,
+    findings.length > 0 ? `${verdict}:` : `${verdict}: ${reasonWithoutFindings}.`,
     ...[...Map.groupBy(findings.slice(0, shown), ({ stack }) => stack)].flatMap(stackLines),
     ...(more > 0 ? [`  and ${count(more, 'more finding')}`] : []),
   ];

@@ -81,11 +81,15 @@ const faultTexts = {
 const reasonOf = ({ fault, isShuttingDown }: Host) => (isShuttingDown ? 'shutting down' : fault && faultTexts[fault]);
 
 /** A worker never accepts a connection, so it does not check whether it is behind NAT. */
-const networkOf = ({ isBehindNat, worker }: Host): string =>
-  isBehindNat ? 'behind NAT' : worker ? 'outgoing only' : 'reachable';
+function networkOf({ isBehindNat, worker }: Host): string {
+  if (isBehindNat) return 'behind NAT';
+  return worker ? 'outgoing only' : 'reachable';
+}
 
-const roleOf = ({ worker }: Host): string =>
-  worker === undefined ? 'member' : worker.team === undefined ? 'worker' : `worker of ${worker.team}`;
+function roleOf({ worker }: Host): string {
+  if (worker === undefined) return 'member';
+  return worker.team === undefined ? 'worker' : `worker of ${worker.team}`;
+}
 
 async function listHosts(session: Session): Promise<void> {
   const api = await session.api();

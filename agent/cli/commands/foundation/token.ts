@@ -114,10 +114,15 @@ const filterOf =
 const familiesOf = ({ type: types = TYPES }: FilterFlags): TokenFamily[] =>
   FAMILIES.filter((family) => family.types.some((type) => types.includes(type)));
 
+function defaultTypeOf({ meshRole }: CreateFlags, args: readonly string[]): NonNullable<CreateFlags['type']> {
+  if (meshRole) return 'robot';
+  // An empty name, as from an unset variable, must not yield a join token.
+  return args.length === 0 ? 'join' : 'personal';
+}
+
 async function createToken(session: Session, flags: CreateFlags, args: readonly string[]) {
   const [name] = positionals(args);
-  // An empty name, as from an unset variable, must not yield a join token.
-  const type = flags.type ?? (flags.meshRole ? 'robot' : args.length === 0 ? 'join' : 'personal');
+  const type = flags.type ?? defaultTypeOf(flags, args);
   for (const [key, types] of Object.entries(FLAG_TYPES)) {
     if (!Object.hasOwn(flags, key) || types.includes(type)) continue;
     const flag = `--${key.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`;

@@ -93,15 +93,8 @@ async function removeImage(session: Session, flags: RemoveFlags, args: readonly 
       `to remove the whole repository: shoal image rm ${repository} --all`,
     );
   }
-  const isTag = reference !== undefined && !reference.includes(':');
-  if (isTag && flags.force === true) throw usageError('--force does not apply to a tag');
-  const what =
-    reference === undefined
-      ? `the repository ${text} and all its images`
-      : isTag
-        ? `the tag ${text}. Unreferenced images are garbage-collected after 2 hours`
-        : `the image ${text}, with its signatures and attestations`;
-  await confirm(session, flags, text, `This removes ${what}.`);
+  if (isTag(reference) && flags.force === true) throw usageError('--force does not apply to a tag');
+  await confirm(session, flags, text, `This removes ${describeRemoval(text, reference)}.`);
   const api = await session.api();
   const query = { force: flags.force };
   const name = stripLocalRegistry(repository);
@@ -111,6 +104,14 @@ async function removeImage(session: Session, flags: RemoveFlags, args: readonly 
     await api.call('deleteImage', { params, query });
   }
   session.done(`${text} removed`);
+}
+
+const isTag = (reference: string | undefined): boolean => reference !== undefined && !reference.includes(':');
+
+function describeRemoval(text: string, reference: string | undefined): string {
+  if (reference === undefined) return `the repository ${text} and all its images`;
+  if (isTag(reference)) return `the tag ${text}. Unreferenced images are garbage-collected after 2 hours`;
+  return `the image ${text}, with its signatures and attestations`;
 }
 
 async function setRepository(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
@@ -126,7 +127,8 @@ async function setRepository(session: Session, flags: SettingFlags, args: readon
       'specify at least one of --keep-last, --keep-tags, --keep-all, --immutable-tags, --mutable, --base, --description, --replicate-to and --no-replication',
     );
   }
-  const retention = hasRules ? { keepLast, keepTags } : keepAll === true ? null : undefined;
+  const rules = hasRules ? { keepLast, keepTags } : undefined;
+  const retention = keepAll === true ? null : rules;
   const api = await session.api();
   const body = await api.call('changeRepository', {
     params: { repository: name },

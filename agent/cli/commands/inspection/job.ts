@@ -7,7 +7,7 @@ import { CliError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { followRun, paramsOf, printOutput, readRun, reportRun } from '../../follow-run.ts';
-import { parseApp, parseName } from '../../parse/values.ts';
+import { parseApp, parseAppFilter } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { untilInterrupt } from '../../until-interrupt.ts';
 import { nextTickText } from '../../view/cron.ts';
@@ -95,7 +95,7 @@ export function runTable(session: Session, runs: readonly Run[]): void {
 
 async function listRuns(session: Session, { cron }: { readonly cron?: true }, args: readonly string[]): Promise<void> {
   const [filter] = positionals(args);
-  const query = filter === '' ? {} : filter.includes('/') ? parseApp(filter) : { stack: parseName(filter, 'stack') };
+  const query = parseAppFilter(filter || undefined);
   if (cron) return listCronJobs(session, query);
   runTable(session, await (await session.api()).list('listRuns', { query }));
 }

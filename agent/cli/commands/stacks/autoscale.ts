@@ -12,7 +12,7 @@ import { type CommandModule, type Handle, positionals } from '../../command-modu
 import { repeatable } from '../../flags/option.ts';
 import { type ClusterFlag, withClusterFlag } from '../../flags/rollout.ts';
 import { parseAutoscale } from '../../parse/autoscale.ts';
-import { parseApp, parseName } from '../../parse/values.ts';
+import { parseApp, parseAppFilter } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { formatAge } from '../../view/format.ts';
 
@@ -106,7 +106,7 @@ async function setPolicy(session: Session, flags: SetFlags, args: readonly strin
 }
 
 async function listPolicies(session: Session, _flags: object, [scope]: readonly string[]): Promise<void> {
-  const query = scope === undefined ? {} : scope.includes('/') ? parseApp(scope) : { stack: parseName(scope, 'stack') };
+  const query = parseAppFilter(scope);
   const nameOf = ({ stack, app }: Autoscaler) => `${stack}/${app}`;
   session.table(
     [

@@ -16,7 +16,7 @@ import { parseApp, parseName } from '../../parse/values.ts';
 import { parseNfs, parseVolumeName } from '../../parse/volume.ts';
 import type { Session } from '../../session.ts';
 import { lastBackupText } from '../../view/backups.ts';
-import { formatAge, formatBytes } from '../../view/format.ts';
+import { formatAge, formatBytes, yesNo } from '../../view/format.ts';
 import { fieldLines } from '../../view/table.ts';
 import {
   formatPause,
@@ -187,9 +187,9 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
     ['directory', volume.directory],
     ['size', sizeOf(volume)],
     ['sharing', volume.sharing],
-    ['multi-writer', volume.multiWriter === true ? 'yes' : 'no'],
-    ['failover', isRemote(volume) ? (volume.failover === true ? 'yes' : 'no') : undefined],
-    ['backup', volume.backup === undefined ? undefined : volume.backup ? 'yes' : 'no'],
+    ['multi-writer', yesNo(volume.multiWriter === true)],
+    ['failover', isRemote(volume) ? yesNo(volume.failover === true) : undefined],
+    ['backup', volume.backup === undefined ? undefined : yesNo(volume.backup)],
     ['created for', image && `VOLUME ${image.path} in the image of ${stack}/${image.app}`],
     ...volume.users.map(
       ({ app, target, readOnly }) =>
@@ -199,7 +199,7 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
     ['standby interval', standby && writeDuration(standby.intervalMs)],
     ['standby last pause', standby?.pausedMs === undefined ? undefined : formatPause(standby.pausedMs)],
     ['standby problem', standby?.detail],
-    ['auto-failover', standby && (standby.autoFailover ? 'yes' : 'no')],
+    ['auto-failover', standby && yesNo(standby.autoFailover === true)],
     ['failover delay', standby?.autoFailover ? writeDuration(standby.failoverDelayMs) : undefined],
     ['fails over with', standby?.volumes.filter((name) => name !== volume.name).join(', ') || undefined],
     ['backup mode', volume.backupMode],

@@ -46,8 +46,10 @@ export function addExempt(network: Command, handle: Handle): void {
   handle(command, exempt);
 }
 
-export const formatAllowList = (list: AllowList | null | undefined): string | undefined =>
-  list ? (list.length === 0 ? 'blocked' : `only ${list.join(', ')}`) : undefined;
+export function formatAllowList(list: AllowList | null | undefined): string | undefined {
+  if (!list) return undefined;
+  return list.length === 0 ? 'blocked' : `only ${list.join(', ')}`;
+}
 
 export const formatExceptions = ({ canReachMetadata, canUseAnyAddress }: NetworkExceptions): string | undefined =>
   [canReachMetadata && 'metadata', canUseAnyAddress && 'any address'].filter(Boolean).join(', ') || undefined;

@@ -15,6 +15,7 @@ import { type AppName, parseApp, parseDuration, parseTime, wholeNumber } from '.
 import type { Session } from '../../session.ts';
 import { untilInterrupt } from '../../until-interrupt.ts';
 import { printableLine } from '../../view/format.ts';
+import type { Tone } from '../../view/paint.ts';
 
 interface RouteLogFlags {
   readonly follow?: boolean;
@@ -142,11 +143,16 @@ async function follow(session: Session, api: Api, params: AppName, initial: Quer
   throw new CliError(exitCodes.unreachable, 'lost the log stream and could not reconnect', { next: 'shoal status' });
 }
 
+function toneOfStatus(status: number): Tone {
+  if (status >= 500) return 'bad';
+  return status >= 400 ? 'busy' : 'good';
+}
+
 async function show(session: Session, entry: AccessLogEntry): Promise<void> {
   if (session.options.json === true) session.jsonLine(entry);
   else if (entry.type === 'notice') session.io.err.write(`${printableLine(entry.detail)}\n`);
   else {
-    const tone = entry.status >= 500 ? 'bad' : entry.status >= 400 ? 'busy' : 'good';
+    const tone = toneOfStatus(entry.status);
     const text = accessLogText(entry, printableLine, (status) => session.paint(tone, status));
     session.print(`${session.paint('dim', printableLine(entry.at))} ${text}`);
   }

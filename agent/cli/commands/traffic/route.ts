@@ -18,7 +18,7 @@ import { confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import type { PolicyFlags } from '../../flags/policy.ts';
 import { changePolicies, hasPolicyFlags, withPolicyFlags } from '../../flags/policy.ts';
 import { routeRequest } from '../../parse/route.ts';
-import { parseApp, parseName } from '../../parse/values.ts';
+import { parseApp, parseAppFilter } from '../../parse/values.ts';
 import { printWarnings } from '../../route-warnings.ts';
 import type { Session } from '../../session.ts';
 import type { ShortHelp } from '../../short-help.ts';
@@ -173,8 +173,7 @@ function addRouteCommands(program: Command, handle: Handle): void {
 }
 
 async function listRoutes(session: Session, _flags: object, [scope]: readonly string[]): Promise<void> {
-  const filter =
-    scope === undefined ? {} : scope.includes('/') ? parseApp(scope) : { stack: parseName(scope, 'stack') };
+  const filter = parseAppFilter(scope);
   const api = await session.api();
   const routes = await api.list('listRoutes', { query: { ...filter, stats: session.options.quiet !== true } });
   session.table(routeColumns, routes, ({ id }) => id, 'no routes; to add one: shoal route add STACK/APP PORT');
