@@ -69,7 +69,7 @@ export const recordRequests: Routes<Platform> = (app, { platform }) => {
         source,
         action: request.routeOptions.schema?.operationId ?? request.method,
         target: pathOf(request),
-        result: isDenied ? 'denied' : isFailed ? 'failed' : 'succeeded',
+        result: resultOf({ isDenied, isFailed }),
         code: isFailed ? code : undefined,
         teams: [...teams, ...teamsOf(request, platform, isFailed ? {} : fieldsOf(request))],
         details: [
@@ -85,6 +85,11 @@ export const recordRequests: Routes<Platform> = (app, { platform }) => {
     done();
   });
 };
+
+function resultOf({ isDenied, isFailed }: { readonly isDenied: boolean; readonly isFailed: boolean }) {
+  if (isDenied) return 'denied';
+  return isFailed ? 'failed' : 'succeeded';
+}
 
 /** Returns a function that checks whether an actor has sent the same request lately. It forgets all of them once a minute. */
 function createRepeatFilter(): (request: FastifyRequest) => boolean {

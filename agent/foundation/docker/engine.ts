@@ -433,9 +433,11 @@ export interface RegistryLogin {
   readonly password: string;
 }
 
+/** The architectures that Docker and Node name differently. */
+const DOCKER_ARCHS: Partial<Record<NodeJS.Architecture, string>> = { x64: 'amd64', ia32: '386' };
+
 /** Converts Node's architecture name to Docker's. */
-export const dockerArch = (arch: NodeJS.Architecture): string =>
-  arch === 'x64' ? 'amd64' : arch === 'ia32' ? '386' : arch;
+export const dockerArch = (arch: NodeJS.Architecture): string => DOCKER_ARCHS[arch] ?? arch;
 
 /** Checks whether a call got no response, so that its outcome is unknown. */
 export const isLost = (error: ShoalError): boolean => error.code === 'engine-unavailable' || error.code === 'timeout';

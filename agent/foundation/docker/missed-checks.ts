@@ -122,7 +122,9 @@ export class MissedChecks {
     const known = this.apply(container).health;
     const isStarting = known === 'starting' && atMs - Date.parse(container.startedAt) < check.startPeriodMs;
     const failures = outcome.exitCode === 0 || isStarting ? 0 : latest.failures + 1;
-    const health = outcome.exitCode === 0 ? 'healthy' : failures >= check.retries ? 'unhealthy' : known;
+    let health = known;
+    if (outcome.exitCode === 0) health = 'healthy';
+    else if (failures >= check.retries) health = 'unhealthy';
     const over = { health: container.health, startedAt: container.startedAt };
     this.#results.set(engineId, { atMs, outcome, failures, health, over });
     const event = { engineId, action: 'health_status', atMs: this.#clock.nowMs(), labels: container.labels, health };

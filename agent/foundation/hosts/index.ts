@@ -167,7 +167,10 @@ export function createHostsModule(base: HostsModuleDeps) {
         isBehindNat: (peer) => view.isBehindNat(peer),
         evictionNotice,
         workers: {
-          stateOf: (peer) => (view.isWorker(peer) ? (view.isEvicted(peer) ? 'evicted' : 'admitted') : undefined),
+          stateOf: (peer) => {
+            if (!view.isWorker(peer)) return undefined;
+            return view.isEvicted(peer) ? 'evicted' : 'admitted';
+          },
           onRefused: (peer, method) => base.relay.refused.emit(peer, method),
         },
       });

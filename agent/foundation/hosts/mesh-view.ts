@@ -8,6 +8,7 @@ import type { WorkerRole } from '../../../protocol/schemas/foundation/worker.ts'
 import { type HostPath, shortIdOf } from '../../../protocol/schemas/traffic/nat-paths.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
+import { compareText } from '../lib/core/order.ts';
 import { isStewardOf, stewardOf } from '../mesh/core/rendezvous.ts';
 import type { LivenessView } from '../mesh/mesh-service.ts';
 import { AddressView, type AddressViewDeps } from './address-view.ts';
@@ -313,7 +314,7 @@ export class MeshView extends AddressView {
   hosts(): readonly HostView[] {
     this.#hosts ??= this.hostIds()
       .flatMap((hostId) => this.host(hostId) ?? [])
-      .sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : a.hostId < b.hostId ? -1 : 1));
+      .sort((a, b) => compareText(a.name, b.name) || compareText(a.hostId, b.hostId));
     return this.#hosts;
   }
 

@@ -178,7 +178,10 @@ export class NatDetector {
       // Members in another address range are the most likely to be beyond a router.
       const isNear = (id: HostId) =>
         interfaces.some((ip) => view.directAddressOf(id)?.startsWith(`${ip.split('.')[0]}.`));
-      const rank = (id: HostId) => (view.isBehindNat(id) ? 2 : isNear(id) ? 1 : 0);
+      const rank = (id: HostId) => {
+        if (view.isBehindNat(id)) return 2;
+        return isNear(id) ? 1 : 0;
+      };
       const sample = await this.#ask(alive.toSorted((a, b) => rank(a) - rank(b)).slice(0, SAMPLE), signal);
       if (![...sample.values()].some((report) => isTranslated(report, interfaces))) return {};
       this.#forget();
@@ -219,9 +222,13 @@ export class NatDetector {
     if (isBehindNat === before.isBehindNat && observedAddress === before.observedAddress) return;
     const address = observedAddress ?? hostsIn(transport.addresses())[0] ?? '';
     const isLost = wasReachable && !before.isBehindNat;
-    const code = isLost ? 'hosts.event-inbound-lost' : isBehindNat ? 'hosts.event-behind-nat' : 'hosts.event-reachable';
-    const kind = isLost ? 'host.inbound-lost' : 'host.reachability';
-    events.record({ kind, host: hostId, message: msg(code, { host, address }) });
+    if (isLost) {
+      const message = msg('hosts.event-inbound-lost', { host, address });
+      events.record({ kind: 'host.inbound-lost', host: hostId, message });
+      return;
+    }
+    const message = msg(isBehindNat ? 'hosts.event-behind-nat' : 'hosts.event-reachable', { host, address });
+    events.record({ kind: 'host.reachability', host: hostId, message });
   }
 
   /** Dead members are kept too: when one returns, it cannot dial this host. */

@@ -37,8 +37,11 @@ function cancel({ operationId: id, stack, hostId }: CommandOf<'operation.cancel'
 
 export const operationCommands = [
   defineCommand('operation.cancel', {
-    resource: ({ stack, hostId }) =>
-      stack ? { type: 'stack', stack } : hostId ? { type: 'host', host: hostId } : { type: 'mesh' },
+    resource: ({ stack, hostId }) => {
+      if (stack) return { type: 'stack', stack };
+      if (hostId) return { type: 'host', host: hostId };
+      return { type: 'mesh' };
+    },
     stewardKey: ({ stewardKey }) => stewardKey,
     references: ({ operationId }) => [operationRecords.key(operationId)],
     decide: cancel,

@@ -115,10 +115,12 @@ export class StepScope extends Steps implements Disposable {
       for (;;) {
         this.signal.throwIfAborted();
         const found = await find();
-        const isFound = found !== undefined && found !== false;
-        const reason = isFound ? undefined : typeof what === 'function' ? what() : what;
+        if (found !== undefined && found !== false) {
+          this.#showWait(undefined);
+          return found;
+        }
+        const reason = typeof what === 'function' ? what() : what;
         this.#showWait(reason);
-        if (isFound) return found;
         const waitedMs = clock.monotonicMs() - startMs;
         if (waitedMs >= timeoutMs) {
           const params = { duration: formatDuration(timeoutMs), what: reason ?? this.#title };

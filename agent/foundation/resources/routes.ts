@@ -87,10 +87,12 @@ function shapeOf(kind: ResourceKind) {
   return {
     path: name === undefined ? `/v1/settings/${kind.name}` : `/v1/${pluralOf(kind.name)}/:name`,
     owner: team === undefined ? ('mesh' as const) : ('team' as const),
-    article: name === undefined ? 'the' : /^[aeiou]/.test(kind.noun) ? 'an' : 'a',
+    article: name === undefined ? 'the' : indefiniteArticleOf(kind.noun),
     input: { ...(name && { params: Type.Object({ name }) }), query: { ...(team && { team }) } },
   };
 }
+
+const indefiniteArticleOf = (noun: string): string => (/^[aeiou]/.test(noun) ? 'an' : 'a');
 
 function addChangeRoutes(api: RouteAdder, handled: Handled, platform: ResourcesPlatform): void {
   const { kind, hooks } = handled;

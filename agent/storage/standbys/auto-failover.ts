@@ -74,12 +74,7 @@ export class AutoFailover {
     this.#reported.set(key, reported.set(reason.code, dueMs));
     // When a partition heals, the tunnel responds a moment before the agent does.
     if (Number.isFinite(dueMs) && clock.monotonicMs() < dueMs) return CHECK;
-    const params = { volume: key, host: set.sources[0].hostName, reason };
-    const message = MAY_BE_SERVING.includes(reason.code)
-      ? msg('standbys.blocked-while-serving', params)
-      : standby.hasReplacedData
-        ? msg('standbys.replaced-data', { volume: key, stack: set.stack })
-        : msg('standbys.blocked', { ...params, takenAt: standby.takenAt });
+    const message = blockedMessage(key, set, standby, reason);
     if (Number.isFinite(dueMs)) {
       reported.set(reason.code, Number.POSITIVE_INFINITY);
       events.record({ kind: 'volume.failover-blocked', message, stack: set.stack, host: hostId });
@@ -138,4 +133,12 @@ export class AutoFailover {
     await this.#receiver.promote(set, hostId, choose, { writtenMs }, signal);
     return undefined;
   }
+}
+
+/** Tells users why a volume has not failed over, and whether they can do that by hand. */
+function blockedMessage(volume: string, set: StandbySet, standby: Standby, reason: Message): Message {
+  const params = { volume, host: set.sources[0].hostName, reason };
+  if (MAY_BE_SERVING.includes(reason.code)) return msg('standbys.blocked-while-serving', params);
+  if (standby.hasReplacedData) return msg('standbys.replaced-data', { volume, stack: set.stack });
+  return msg('standbys.blocked', { ...params, takenAt: standby.takenAt });
 }

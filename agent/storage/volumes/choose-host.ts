@@ -42,9 +42,13 @@ async function whyUnfit(
     let reason: Message | undefined;
     const hasResponded = async () => {
       const { missing, refusals } = await auctioneer.dryRun(request, signal, leaving);
+      if (missing.length === 0) {
+        reason = undefined;
+        return true;
+      }
       const refusal = refusals.find((each) => each.hostId === hostId);
-      reason = missing.length === 0 ? undefined : refusal ? fromDetail(refusal) : msg('volumes.timed-out');
-      return reason === undefined || (refusal?.rule !== 'no-answer' && refusal?.rule !== 'engine-unreachable');
+      reason = refusal ? fromDetail(refusal) : msg('volumes.timed-out');
+      return refusal?.rule !== 'no-answer' && refusal?.rule !== 'engine-unreachable';
     };
     if (!(await waitUntil(hasResponded, waitMs, signal)) && canBeSlow) return undefined;
     if (reason !== undefined) return msg('volumes.unfit', { app: `${stack}/${app.name}`, host, reason });

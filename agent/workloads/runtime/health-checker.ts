@@ -66,7 +66,8 @@ export class HealthChecker {
       if (command !== undefined) return this.#runCommand(check, command, timeoutMs);
       const { isHealthy, detail } = await this.#probe(identity, check, { ...role, timeoutMs }, isSuccess);
       if (isHealthy === undefined) return 'skipped';
-      return isHealthy ? 'passed' : detail.code === 'runtime.check-timeout' ? 'timed-out' : 'failed';
+      if (isHealthy) return 'passed';
+      return detail.code === 'runtime.check-timeout' ? 'timed-out' : 'failed';
     };
     return this.#run(identity, run, (outcome) => outcome === 'passed');
   }
@@ -104,7 +105,8 @@ export class HealthChecker {
       exec.endInput();
       const exitCode = await Promise.race([exitCodeOf(exec), timeout.promise]);
       if (exitCode === undefined) await exec.kill();
-      return exitCode === 0 ? 'passed' : exitCode === undefined && starting.signal.aborted ? 'timed-out' : 'failed';
+      if (exitCode === 0) return 'passed';
+      return exitCode === undefined && starting.signal.aborted ? 'timed-out' : 'failed';
     } catch {
       // Docker is down, or the container is paused or has just exited. All of these are reported elsewhere.
       return 'skipped';

@@ -34,11 +34,13 @@ export function validateConstraints(constraints: readonly Constraint[], pointer:
 
 /** Formats a constraint as users write it, such as `disk == ssd` or `zone in (a, b)`. */
 function formatConstraint({ label, op, values }: Constraint): string {
-  const [only] = values;
-  const operator = op === 'in' || values.length > 1 ? (op === '!=' ? 'not in' : 'in') : op;
-  const list =
-    operator === 'in' || operator === 'not in' ? `(${values.map(formatValue).join(', ')})` : formatValue(only ?? '');
-  return `${label} ${operator} ${list}`.slice(0, 512);
+  const isList = op === 'in' || values.length > 1;
+  const text = isList
+    ? `${label} ${listOperatorOf(op)} (${values.map(formatValue).join(', ')})`
+    : `${label} ${op} ${formatValue(values[0] ?? '')}`;
+  return text.slice(0, 512);
 }
+
+const listOperatorOf = (op: Constraint['op']): string => (op === '!=' ? 'not in' : 'in');
 
 const formatValue = (value: string): string => (value === '' ? '""' : value.slice(0, 64));

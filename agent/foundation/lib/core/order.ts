@@ -1,5 +1,8 @@
 /** Compares strings by UTF-16 code unit, independent of the locale. The result is negative if `a` sorts first. */
-export const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+export function compareText(a: string, b: string): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}
 
 /** Compares strings case-insensitively, and uses case only to break ties. */
 export const compareNames = (a: string, b: string): number =>

@@ -24,8 +24,9 @@ export const beginOperation = ({ nowMs, rng, actor, acceptedBy }: DecideContext)
 
 /** Returns the final record of an operation. It has succeeded unless there is a problem. */
 export function endOperation<T extends OperationRecord>(operation: T, problem: Problem | undefined, nowMs: number): T {
-  const state = problem === undefined ? 'succeeded' : problem.code === 'cancelled' ? 'cancelled' : 'failed';
-  return { ...operation, state, finishedAt: timestamp({ nowMs }), ...(problem && { problem }) };
+  const finishedAt = timestamp({ nowMs });
+  if (problem === undefined) return { ...operation, state: 'succeeded', finishedAt };
+  return { ...operation, state: problem.code === 'cancelled' ? 'cancelled' : 'failed', finishedAt, problem };
 }
 
 /** Returns the write that cancels an operation because another one has replaced it. */

@@ -41,7 +41,7 @@ export function statusOf(view: CatalogView, set: StandbySet, name: string, obser
   const problem = problemOf();
   const pausedMs = standby?.copies[0]?.standby.finished.pausedMs;
   return {
-    state: standby === undefined ? 'pending' : isStale ? 'stale' : 'current',
+    state: standbyStateOf(standby, isStale),
     intervalMs,
     autoFailover: set.wantsAutoFailover,
     failoverDelayMs: set.failoverDelayMs,
@@ -50,4 +50,9 @@ export function statusOf(view: CatalogView, set: StandbySet, name: string, obser
     ...(pausedMs !== undefined && { pausedMs }),
     ...(problem && toDetail(problem, 1_024)),
   };
+}
+
+function standbyStateOf(standby: Standby | undefined, isStale: boolean): StandbyStatus['state'] {
+  if (standby === undefined) return 'pending';
+  return isStale ? 'stale' : 'current';
 }

@@ -86,9 +86,10 @@ export const isVolumeWork = (operation: OperationRecord | undefined): operation 
 export const volumeLockOf = (name: string): string => `volume ${name}`;
 
 export const volumesOf = (work: VolumeWork): string[] =>
-  work.input.volumes.flatMap((each) =>
-    typeof each === 'string' ? each : each.stack === work.stack ? each.volume : [],
-  );
+  work.input.volumes.flatMap((each) => {
+    if (typeof each === 'string') return each;
+    return each.stack === work.stack ? each.volume : [];
+  });
 
 export function readVolumeMove(view: CatalogView, id: OperationId | undefined): VolumeMove | undefined {
   const operation = id && readOperation(view, id);

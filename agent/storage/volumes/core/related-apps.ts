@@ -74,7 +74,10 @@ export const peersOf = ({ peerGroups }: Relations, app: string): string[] =>
 
 /** Lists the apps that are tied directly to one, in either direction. */
 export const tiedTo = ({ ties }: Relations, name: string): string[] =>
-  ties.flatMap(({ app, needed }) => (app === name ? needed : needed === name ? app : []));
+  ties.flatMap(({ app, needed }) => {
+    if (app === name) return needed;
+    return needed === name ? app : [];
+  });
 
 /** Lists, sorted, the apps that belong on one host with this one, including itself. It is empty for an app without ties. */
 export function tiedGroupOf(relations: Relations, app: string): string[] {

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { extrasWithPointers } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
@@ -37,9 +38,16 @@ function mostReplicas(view: CatalogView, command: WriterCommand): number {
     readApp(view, command.stack, command.app)?.deployments ?? [],
     ({ cluster }) => (cluster === command.cluster ? 'own' : 'others'),
   );
-  const policy = 'policy' in command ? command.policy : 'autoscale' in command ? command.autoscale : own?.autoscale;
+  const policy = autoscaleAfter(command, own);
   const replicas = ('replicas' in command ? command.replicas : own?.replicas) ?? 1;
   return others.reduce((sum, other) => sum + other.replicas, policy?.max ?? replicas);
+}
+
+/** Returns the autoscaling policy that a command sets, or else the one that the deployment has. */
+function autoscaleAfter(command: WriterCommand, deployment: Deployment | undefined) {
+  if ('policy' in command) return command.policy;
+  if ('autoscale' in command) return command.autoscale;
+  return deployment?.autoscale;
 }
 
 function whyNotDeclared(view: CatalogView, command: WriterCommand, mount: Mount): Message | undefined {

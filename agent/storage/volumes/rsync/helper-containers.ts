@@ -72,7 +72,10 @@ export class HelperContainers {
 
   /** Resumes the containers that a killed agent has left paused, then removes its helpers and temporary volumes. */
   async removeLeftovers(): Promise<void> {
-    const rankOf = (name: string) => (name.startsWith(WATCHDOG_PREFIX) ? 0 : name.startsWith(VOLUME_PREFIX) ? 2 : 1);
+    const rankOf = (name: string) => {
+      if (name.startsWith(WATCHDOG_PREFIX)) return 0;
+      return name.startsWith(VOLUME_PREFIX) ? 2 : 1;
+    };
     for (const name of (await this.#leftovers).sort((a, b) => rankOf(a) - rankOf(b)))
       await this.#remove(join(this.#directory, name));
   }

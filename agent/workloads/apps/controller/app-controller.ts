@@ -122,7 +122,9 @@ export class AppController {
     });
     const others = app.deployments.filter((each) => !leaving.includes(each));
     if (isStopped) await operations.interrupt(app, others);
-    const deployments = isAsleep(app) ? [] : isStopped ? leaving : app.deployments;
+    let deployments = app.deployments;
+    if (isAsleep(app)) deployments = [];
+    else if (isStopped) deployments = leaving;
     const deployed = new Set(deployments.map((d) => d.cluster));
     await this.#removals.execute(planRemoval(own.filter((c) => !deployed.has(c.cluster))).actions);
     for (const cluster of this.#drivers.keys()) if (!deployed.has(cluster)) this.#drivers.delete(cluster);

@@ -73,15 +73,25 @@ function titleOf({ kind, stack, app, version, replicas, cluster, skipped, runId 
 
 function toStep(record: AppOperationRecord, { replica, containerId, step: phase, ...rest }: ReplicaStep): Step {
   const fields = { ...rest, ...(phase === 'auction' && record.awaitedMachines) };
-  const isHeldUp = (phase === 'auction' || phase === 'started') && fields.detail !== undefined;
   return {
     name: containerId === undefined ? `replica ${replica}` : `container ${containerId}`,
     title: toDetail(msg('operations.named', { name: `${record.stack}/${record.app}/${replica}` })),
     depth: 0,
-    state: record.state === 'succeeded' ? 'done' : isHeldUp ? 'waiting' : states[phase],
+    state: stepStateOf(record, phase, fields.detail),
     phase,
     ...fields,
   };
+}
+
+/** A replica in an auction, or one that has started, is `waiting` if a detail says what holds it up. */
+function stepStateOf(
+  record: AppOperationRecord,
+  phase: ReplicaStep['step'],
+  detail: string | undefined,
+): Step['state'] {
+  if (record.state === 'succeeded') return 'done';
+  const isHeldUp = (phase === 'auction' || phase === 'started') && detail !== undefined;
+  return isHeldUp ? 'waiting' : states[phase];
 }
 
 function holdOfRollout(app: string, { phase, paused, openedAt }: RolloutView): AppOperation['waiting'] {

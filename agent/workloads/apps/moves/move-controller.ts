@@ -64,9 +64,10 @@ export class MoveController {
   constructor(deps: MoveControllerDeps) {
     const { catalog, controllers, hostChanges, view } = deps;
     this.#deps = deps;
-    this.#intents = new RecordIndex(catalog, hostIntentRecords.prefix(), ({ drain, drainedAt }) =>
-      drain ? ['draining'] : drainedAt ? ['drained'] : [],
-    );
+    this.#intents = new RecordIndex(catalog, hostIntentRecords.prefix(), ({ drain, drainedAt }) => {
+      if (drain) return ['draining'];
+      return drainedAt ? ['drained'] : [];
+    });
     const affectedBy = (hostId: HostId) =>
       this.#running().concat(view.host(hostId)?.drainedAt ? hostIntentRecords.key(hostId) : []);
     this.#controller = controllers.define({

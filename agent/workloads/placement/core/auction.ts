@@ -350,9 +350,13 @@ export class Auction {
   #hold(hostId: HostId, offer: Offer, askedAtMs: number): void {
     this.#held.set(hostId, { offer: { ...offer, hostId }, expiresAtMs: askedAtMs + offer.expiresInMs });
     const { limitedBy } = offer;
-    this.#states.set(hostId, limitedBy === undefined ? 'more' : limitedBy.transient ? 'contended' : 'limited');
-    if (limitedBy === undefined) this.#refusals.delete(hostId);
-    else this.#refusals.set(hostId, { ...limitedBy, hostId });
+    if (limitedBy === undefined) {
+      this.#states.set(hostId, 'more');
+      this.#refusals.delete(hostId);
+    } else {
+      this.#states.set(hostId, limitedBy.transient ? 'contended' : 'limited');
+      this.#refusals.set(hostId, { ...limitedBy, hostId });
+    }
   }
 
   #refuse(hostId: HostId, refusal: Refusal): void {

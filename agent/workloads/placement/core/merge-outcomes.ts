@@ -4,15 +4,13 @@ import { DECISION_REFUSALS_MAX } from './rounds.ts';
 
 /** Combines auctions that each asked a different host into one outcome with one decision. */
 export function mergeOutcomes(outcomes: readonly AuctionOutcome[]): AuctionOutcome {
-  const missing = outcomes.flatMap((outcome) => outcome.missing);
   const rounds = outcomes.flatMap(({ decisions }) => decisions.slice(-1));
-  const isCancelled = outcomes.some(({ kind }) => kind === 'cancelled');
   const notes = new Map(rounds.flatMap((round) => round.notes ?? []).map((note) => [note.detail, note]));
   return {
-    kind: isCancelled ? 'cancelled' : missing.length > 0 ? 'unplaceable' : 'placed',
+    kind: mergedKindOf(outcomes),
     placed: outcomes.flatMap(({ placed }) => placed),
     unknown: outcomes.flatMap(({ unknown }) => unknown),
-    missing,
+    missing: outcomes.flatMap(({ missing }) => missing),
     refusals: outcomes.flatMap(({ refusals }) => refusals),
     isTransient: outcomes.some(({ isTransient }) => isTransient),
     decisions: rounds.slice(0, 1).map((first) => ({
@@ -24,4 +22,9 @@ export function mergeOutcomes(outcomes: readonly AuctionOutcome[]): AuctionOutco
       placed: rounds.flatMap(({ placed }) => placed),
     })),
   };
+}
+
+function mergedKindOf(outcomes: readonly AuctionOutcome[]): AuctionOutcome['kind'] {
+  if (outcomes.some(({ kind }) => kind === 'cancelled')) return 'cancelled';
+  return outcomes.some(({ missing }) => missing.length > 0) ? 'unplaceable' : 'placed';
 }

@@ -31,6 +31,11 @@ interface Candidates {
 export const isLackOfRoom = ({ rule }: Pick<Limit, 'rule'>): boolean =>
   rule === 'insufficient-memory' || rule === 'insufficient-cpu';
 
+function tierOf({ isLeaving, priority }: Displaceable): Victim['tier'] {
+  if (isLeaving) return 'leaving';
+  return priority === 'batch' ? 'batch' : 'normal';
+}
+
 /** Selects the containers that the asking replica outranks. It never stops one of its own app. */
 export function candidatesOf(
   ledger: Ledger,
@@ -38,12 +43,11 @@ export function candidatesOf(
   displaceable: readonly Displaceable[],
 ): Candidates {
   const all = displaceable.flatMap((each): Victim[] => {
-    const { containerId, isLeaving, priority } = each;
+    const { containerId, isLeaving } = each;
     const claim = ledger.claims.get(containerId);
     if (claim === undefined || preemption === undefined) return [];
     if (claim.appUid === requirement.appUid ? !isLeaving : !outranks(preemption, each)) return [];
-    const tier = isLeaving ? 'leaving' : priority === 'batch' ? 'batch' : 'normal';
-    return [{ containerId, tier, ...sizeOf(ledger, [containerId]) }];
+    return [{ containerId, tier: tierOf(each), ...sizeOf(ledger, [containerId]) }];
   });
   const taken = new Set([
     ...[...ledger.reservations.values()].flatMap(({ victims = [] }) => victims.flat()),

@@ -66,7 +66,10 @@ const WAIT: ExtrasStep = { type: 'wait' };
 export function newExtras({ identity: { spec }, hasBeenReady }: Main, seen: Seen = new Map()): Extras {
   const pause = seen.get(PAUSE);
   const hasRun = (name: string) => pause?.state === 'up' && (seen.get(name)?.startedAtMs ?? 0) >= pause.startedAtMs;
-  const progressOf = (name: string): Init['progress'] => (hasRun(MAIN) ? 'done' : hasRun(name) ? 'started' : 'waiting');
+  const progressOf = (name: string): Init['progress'] => {
+    if (hasRun(MAIN)) return 'done';
+    return hasRun(name) ? 'started' : 'waiting';
+  };
   return {
     inits: (spec.initContainers ?? []).map(({ name }) => ({ name, progress: progressOf(name) })),
     sidecars: (spec.sidecars ?? []).map(({ name }) => ({
@@ -239,7 +242,10 @@ export function reportExtras({ inits, sidecars, seen }: Extras): ExtraState[] {
     if (state !== 'down' && phaseIfDown !== 'completed' && phaseIfDown !== 'backoff') return { name, phase: 'waiting' };
     return { name, phase: phaseIfDown, ...(exitCode === 0 ? {} : { exitCode }) };
   };
-  const initPhase = (init: Init) => (isDone(init) ? 'completed' : seen.get(init.name)?.exitCode ? 'failed' : 'waiting');
+  const initPhase = (init: Init) => {
+    if (isDone(init)) return 'completed';
+    return seen.get(init.name)?.exitCode ? 'failed' : 'waiting';
+  };
   const isNetworkUp = seen.get(PAUSE)?.state === 'up';
   return [
     ...inits.map((init) => ({ ...entry(init.name, initPhase(init)), isInit: true as const })),

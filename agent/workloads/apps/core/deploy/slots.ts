@@ -172,8 +172,10 @@ function classifyContainers(all: readonly PlacedContainer[], isOpen: boolean, { 
   // A closed slot prefers its old-version container.
   const desired = (isOpen ? undefined : fitting.find((c) => !isNew(c))) ?? fitting[0];
   const outgoing = all.find((c) => !fits(c));
-  const excessReason = (c: PlacedContainer): ExcessReason =>
-    mustMove(c) ? 'moved' : isOpen && !isNew(c) ? 'old-version' : 'duplicate';
+  const excessReason = (c: PlacedContainer): ExcessReason => {
+    if (mustMove(c)) return 'moved';
+    return isOpen && !isNew(c) ? 'old-version' : 'duplicate';
+  };
   const others = all
     .filter((c) => c !== desired && c !== outgoing)
     .map((container) => ({ container, why: excessReason(container) }));

@@ -54,14 +54,7 @@ export function composeMoves(
   const stuck = new Map([...given.stuck].filter(([, { rule }]) => rule !== 'volume' || record.moveVolumes !== true));
   const observed = { ...given, stuck };
   const places = { nameOf: observed.nameOf, containers: hasTargets ? observed.containers : [] };
-  const left = new Map(
-    (record.state !== 'running'
-      ? []
-      : record.kind === 'drain'
-        ? remainingOnHost(record, observed)
-        : remainingMoves(record, observed)
-    ).map((container) => [container.id, container]),
-  );
+  const left = new Map(containersLeft(record, observed).map((container) => [container.id, container]));
   const moves = [
     ...record.moves.map((move): Step => {
       const container = left.get(move.containerId);
@@ -123,6 +116,12 @@ const volumeStep = (move: OperationRecord): Step => ({
   ...(move.problem && toDetail(fromDetail(move.problem), STEP_DETAIL_MAX)),
 });
 
+/** Returns the containers that an operation has yet to move. */
+function containersLeft(record: MoveOperationRecord, observed: ObservedMoves): readonly ObservedContainer[] {
+  if (record.state !== 'running') return [];
+  return record.kind === 'drain' ? remainingOnHost(record, observed) : remainingMoves(record, observed);
+}
+
 const containerStep = (id: string, name: string, phase: keyof typeof states): Step => ({
   name: `container ${id}`,
   title: toDetail(msg('operations.named', { name })),
@@ -158,11 +157,20 @@ const isReplacementOf =
     c.createdAt >= createdAt &&
     c.createdAt <= finishedAt;
 
+function leavingPhaseOf(
+  { phase }: ObservedContainer,
+  { hasReplacement, isStuck }: { readonly hasReplacement: boolean; readonly isStuck: boolean },
+): keyof typeof states {
+  if (phase === 'removing') return 'removing';
+  if (hasReplacement) return 'replacing';
+  return isStuck ? 'blocked' : 'waiting';
+}
+
 function leavingStep(container: ObservedContainer, observed: ObservedMoves): Step {
   const replacement = replacementOf(container, observed);
   const stuck = observed.stuck.get(container.id);
   const { id, name, hostId, hostName } = container;
-  const step = container.phase === 'removing' ? 'removing' : replacement ? 'replacing' : stuck ? 'blocked' : 'waiting';
+  const step = leavingPhaseOf(container, { hasReplacement: replacement !== undefined, isStuck: stuck !== undefined });
   return {
     ...containerStep(id, name, step),
     hostId,

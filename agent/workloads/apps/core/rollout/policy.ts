@@ -24,9 +24,8 @@ export type ResolvedPolicy = Pick<
 
 /** Applies the defaults to a rollout policy. A batch is limited to `maxSurge`. If that is 0, old containers stop first instead. */
 export function resolvePolicy(policy: RolloutPolicy, replicas: number): ResolvedPolicy {
-  const wanted = policy.batch ?? Math.ceil(replicas * BATCH_SHARE);
   const surge = policy.maxSurge ?? replicas;
-  const batch = policy.strategy === 'blue-green' ? replicas : surge === 0 ? wanted : Math.min(wanted, surge);
+  const batch = batchOf(policy, replicas, surge);
   return {
     strategy: policy.strategy ?? 'rolling',
     batch: Math.max(1, Math.min(batch, Math.max(1, replicas))),
@@ -38,6 +37,12 @@ export function resolvePolicy(policy: RolloutPolicy, replicas: number): Resolved
     onFailure: policy.onFailure ?? 'rollback',
     ...(surge === 0 ? stopFirstFields(msg('apps.stop-first-no-surge')) : {}),
   };
+}
+
+function batchOf(policy: RolloutPolicy, replicas: number, surge: number): number {
+  if (policy.strategy === 'blue-green') return replicas;
+  const wanted = policy.batch ?? Math.ceil(replicas * BATCH_SHARE);
+  return surge === 0 ? wanted : Math.min(wanted, surge);
 }
 
 /** Returns the fields that make old containers stop first, and record why. */
