@@ -11,7 +11,7 @@ const HELPERS = [
 ];
 
 const OTHERS = {
-  'agent/foundation/docker/dockerode/docker-engine.ts': 'The adapter',
+  'agent/foundation/docker/dockerode/container-creator.ts': 'The adapter',
   'agent/fleet/adoption/old-containers.ts': "Holds the volumes of a mesh admin's Swarm service, and never runs",
 };
 

@@ -5,7 +5,7 @@ import { codeOf, sourcesIn } from './import-graph.ts';
 const CLIENTS = {
   'agent/foundation/access/http-client.ts': 'The client for every server outside the mesh',
   'agent/cli/client/send-request.ts': 'Loading undici would slow down every command',
-  'agent/foundation/docker/dockerode/docker-engine.ts': "The transport of dockerode, on Docker's socket",
+  'agent/foundation/docker/dockerode/docker-client.ts': "The transport of dockerode, on Docker's socket",
   'agent/foundation/docker/dockerode/volume-plugins.ts': "A plugin's local socket",
   'agent/stacks/builds/builder/docker-api.ts': "Docker's socket, with the upgrade to a BuildKit session",
   'agent/traffic/ingress/nginx-proxy.ts': "The proxy's local socket. Every agent would load undici",

@@ -10,7 +10,7 @@ const allowed = {
     workloads/placement/auctioneer workloads/runtime/engine-watcher images/blobs/pieces/piece-download images/blobs/swarm/ticker`,
   'a watchdog, heartbeat or lease that ends with one request': `images/blobs/private-blobs images/blobs/replication/replication
     foundation/docker/brief-pauses inspection/logs/sources/container-relays
-    foundation/operations/host-tasks foundation/docker/dockerode/docker-engine inspection/files/mesh-files foundation/http/event-stream images/registry/mesh-registry images/registry/server/request-context
+    foundation/operations/host-tasks foundation/docker/dockerode/pull-image inspection/files/mesh-files foundation/http/event-stream images/registry/mesh-registry images/registry/server/request-context
     images/registry/upstream-images images/registry/upstream/stall-watch inspection/logs/access/access-reader inspection/ssh/container-gate inspection/terminal/bridge-socket
     data/backups/restore/restore-image
     data/backups/places/restic/restic-place storage/volumes/local-point-in-time storage/volumes/rsync/local-clones storage/volumes/rsync/transfer-server

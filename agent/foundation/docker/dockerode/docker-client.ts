@@ -1,0 +1,77 @@
+import { Agent } from 'node:http';
+import { inspect } from 'node:util';
+import Docker from 'dockerode';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { withDeadline } from './deadline.ts';
+import type { CallKind } from './errors.ts';
+
+export const READ_MS = 10_000;
+/** Timeout for creates, starts and removals, which wait for the disk and for each other. */
+export const WRITE_MS = 60_000;
+
+/** A request to Docker, which must stop when the signal aborts. */
+type Request<T> = (abortSignal: AbortSignal) => Promise<T>;
+
+/** Holds dockerode's client for one socket, and gives each request a timeout and Shoal's error codes. */
+export class DockerClient {
+  readonly docker: Docker;
+
+  constructor(socketPath: string) {
+    // One connection per call, because a connection opened before an engine restart would fail the next call.
+    const options = { socketPath, agent: new OpaqueAgent({ keepAlive: false }) };
+    this.docker = new Docker(options);
+  }
+
+  /** Sends a request that changes nothing, with the usual timeout. */
+  read<T>(signal: AbortSignal, request: Request<T>): Promise<T> {
+    return this.call('read', READ_MS, signal, request);
+  }
+
+  /** Sends a request that changes or removes something, with the usual timeout. */
+  change<T>(signal: AbortSignal, request: Request<T>): Promise<T> {
+    return this.call('change', WRITE_MS, signal, request);
+  }
+
+  /** Sends a request. `callKind` decides which error codes Docker's errors get. */
+  call<T>(callKind: CallKind, timeoutMs: number, signal: AbortSignal, request: Request<T>): Promise<T> {
+    return withDeadline({ timeoutMs, callKind, signal }, request);
+  }
+
+  async version(signal: AbortSignal): Promise<string> {
+    const { Version } = await this.read(signal, cancellable(this.docker.version.bind(this.docker)));
+    return Version;
+  }
+
+  info(signal: AbortSignal): Promise<{ DockerRootDir: string; SecurityOptions?: string[] | null }> {
+    return this.read(signal, cancellable(this.docker.info.bind(this.docker)));
+  }
+
+  async ping(timeoutMs: number, signal: AbortSignal): Promise<void> {
+    await this.call('read', timeoutMs, signal, cancellable(this.docker.ping.bind(this.docker)));
+  }
+}
+
+/** Returns undefined for an error with this code, and throws any other. */
+export function undefinedIf(code: ShoalError['code'], error: unknown): undefined {
+  if (error instanceof ShoalError && error.code === code) return undefined;
+  throw error;
+}
+
+/** Returns undefined if Docker does not have the object, and throws any other error. */
+export const ignoreNotFound = (error: unknown): undefined => undefinedIf('not-found', error);
+
+/** Passes an abort signal to a dockerode method whose typings omit the options parameter. */
+const cancellable =
+  <T>(call: () => Promise<T>) =>
+  (abortSignal: AbortSignal): Promise<T> =>
+    (call as (options: { abortSignal: AbortSignal }) => Promise<T>)({ abortSignal });
+
+/**
+ * An HTTP agent that hides its contents from `util.inspect`. docker-modem formats the options of every request for a debug message,
+ * even when debugging is off. Formatting a normal agent and its sockets takes several milliseconds per call.
+ */
+class OpaqueAgent extends Agent {
+  [inspect.custom](): string {
+    return 'Agent';
+  }
+}
