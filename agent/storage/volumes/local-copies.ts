@@ -130,6 +130,11 @@ export class LocalCopies {
       .map((user) => ({ ...user, replica: findLocalContainer(user.labels[labelKeys.container] ?? '') }));
   }
 
+  /** Checks whether a running container, managed or not, can write to a copy. */
+  async hasRunningWriter(copy: Pick<CopyFacts, 'dockerName'>, signal: AbortSignal): Promise<boolean> {
+    return (await this.users([copy], signal)).some(({ isRunning, isWriter }) => isRunning && isWriter);
+  }
+
   /** Lists Shoal's running containers that mount a copy: writers first, and then main containers before sidecars. */
   async runningUsers(copy: Pick<CopyFacts, 'dockerName'>, signal: AbortSignal): Promise<User[]> {
     const isMain = ({ engineId, replica }: User) => Number(engineId === replica?.engineId);

@@ -108,6 +108,10 @@ export const isUsable = (view: CatalogView, copy: VolumeCopy): boolean =>
 
 export const isDisposable = (copy: VolumeCopy): boolean => isActive(copy) && copy.isDisposable === true;
 
+/** Checks whether a copy is current and no longer disposable. It then stays as it is until a record of its volume changes. */
+export const isCurrentAndKept = (view: CatalogView, copy: VolumeCopy): boolean =>
+  !isDisposable(copy) && isCurrent(view, copy);
+
 /** Checks whether the host of a copy has agreed to a switch that is still under way. No container starts on it then. */
 export const isSwitching = (view: CatalogView, copy: VolumeCopy): boolean =>
   isActive(copy) &&
