@@ -9,7 +9,7 @@ import type { ObservedState } from './core/messages.ts';
 import { decodeAddresses, decodeLabels, extraOf } from './labels.ts';
 import { observedStateOf } from './observed-state.ts';
 
-interface OwnContainer {
+export interface OwnContainer {
   readonly identity: ContainerIdentity;
   readonly observed: ObservedState;
   readonly addresses: ContainerAddresses;
