@@ -102,7 +102,7 @@ export const notShared = {
     deploys/foreign-source:NEW_NEEDS_MAX deploys/lost-variables:LOADS_MAX backups/portable-stack:ITEMS_MAX backups/portable-stack:IMAGES_MAX
     builds/build-limiter:MISSES_MAX runtime/measure-files:SEEN_MAX teams/ceilings:CPU_SHARES_MAX
     teams/ceilings:PIDS_MAX teams/ceilings:TMPFS_BYTES_MAX teams/ceilings:TMPFS_PERCENT_MAX teams/ceilings:ULIMITS_MAX
-    apps/deployment-driver:CRASHES_MAX apps/evaluate-moves:CODED_RECORD_BYTES_MAX apps/operation-writer:MAX_DECISIONS
+    apps/crash-loop:CRASHES_MAX apps/evaluate-moves:CODED_RECORD_BYTES_MAX apps/operation-writer:MAX_DECISIONS
     apps/operation-writer:MAX_FAILURES apps/operation-writer:MAX_LIST_BYTES apps/operation-writer:MAX_OFFERS apps/ticks:RECORDED_TICKS_MAX
     apps/votes:VOTERS_MAX audit/segments:SEGMENT_BYTES_MAX builds/build-history:REBUILDS_PER_HOUR_MAX builds/deliveries:HISTORY_MAX
     builds/deliveries:PENDING_MAX builds/dockerfile-stages:STAGES_MAX builds/execute-build:CHECKS_MAX builds/fetch-commit:SUBMODULES_MAX

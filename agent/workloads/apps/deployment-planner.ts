@@ -18,7 +18,7 @@ import type { PlanContext } from './api.ts';
 import { observeRoster, type RosterView } from './controller/observe-roster.ts';
 import { canStopOldFirst, isAllOrNothing, planStep, stoppedBy } from './controller/plan-step.ts';
 import { displacingReplicas } from './core/deploy/displacing.ts';
-import type { Pins, PlaceAction, Plan, RemoveAction } from './core/deploy/plan.ts';
+import type { Pins, PlaceAction, Plan, RemoveAction } from './core/deploy/plan-types.ts';
 import type { VersionVolumes, WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { type Roster, withSkipped } from './core/global/roster.ts';
 import { rolloutPolicyOf } from './core/modes.ts';

@@ -3,7 +3,7 @@ import type { AppOperationRecord } from '../../../../protocol/schemas/foundation
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
-import type { Pins } from '../core/deploy/plan.ts';
+import type { Pins } from '../core/deploy/plan-types.ts';
 import type { Roster } from '../core/global/roster.ts';
 import type { ResolvedPolicy } from '../core/rollout/policy.ts';
 import { isAwaitingVersion } from '../core/rollout/rollout.ts';

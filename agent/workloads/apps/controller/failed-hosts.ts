@@ -3,7 +3,7 @@ import { fromDetail, type Message, msg } from '../../../../protocol/messages/mes
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { FAILURE_WINDOW_MS } from '../../placement/core/recent-failures.ts';
-import { isLocalFailure } from '../core/deploy/plan.ts';
+import { isLocalFailure } from '../core/deploy/evaluate-failures.ts';
 
 /** Remembers, for one deployment, the hosts that recently could not pull or create a version, so that the retry goes elsewhere. */
 export class FailedHosts {

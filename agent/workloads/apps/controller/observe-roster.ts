@@ -6,7 +6,7 @@ import { hostItem } from '../../../foundation/hosts/host-item.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import { refuseAsUnsuitable, refuseHost } from '../../placement/core/filter.ts';
 import { requirementOf } from '../../placement/core/requirement.ts';
-import type { Pins } from '../core/deploy/plan.ts';
+import type { Pins } from '../core/deploy/plan-types.ts';
 import { type Roster, rosterOf } from '../core/global/roster.ts';
 
 export type RosterView = Pick<MeshView, 'hosts' | 'effectiveStatusOf'>;

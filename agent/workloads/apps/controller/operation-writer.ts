@@ -26,8 +26,7 @@ import { changeOperation } from '../../../foundation/operations/change-operation
 import { endOperation, operationWrite, supersedeOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { settleConflict } from '../core/conflicts.ts';
 import { dropVersions } from '../core/delete-versions.ts';
-import { restoreDeployments } from '../core/deploy/plan.ts';
-import { withDeployment } from '../core/deployments.ts';
+import { restoreDeployments, withDeployment } from '../core/deployments.ts';
 import { newOperation, supersede } from '../core/operations.ts';
 import { failProbation } from '../core/rollout/probation.ts';
 import { isRolling, type Rolling, rescale } from '../core/rollout/rollout.ts';

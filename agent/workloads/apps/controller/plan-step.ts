@@ -4,7 +4,8 @@ import type { Version } from '../../../../protocol/schemas/workloads/version.ts'
 import { isSettled, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import { writableFilesOf } from '../../runtime/core/changed-files.ts';
 import { planBlueGreen } from '../core/deploy/blue-green.ts';
-import { type Pins, type PlaceAction, type Plan, type PlanInput, planDeployment } from '../core/deploy/plan.ts';
+import { planDeployment } from '../core/deploy/plan.ts';
+import type { Pins, PlaceAction, Plan, PlanInput } from '../core/deploy/plan-types.ts';
 import type { Pace } from '../core/deploy/replacements.ts';
 import { hasPrimary } from '../core/planned-stops.ts';
 import { dataStopReason } from '../core/rollout/data-stop-reason.ts';

@@ -3,7 +3,7 @@ import type { PlacedContainer } from '../../../foundation/hosts/core/placed-cont
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
-import type { RemoveAction } from '../core/deploy/plan.ts';
+import type { RemoveAction } from '../core/deploy/plan-types.ts';
 import type { StepContext } from './define-per-app.ts';
 
 const RETRY_MS = 1_000;

@@ -8,7 +8,7 @@ import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { AuctionOutcome } from '../../placement/core/auction-types.ts';
-import type { Plan } from '../core/deploy/plan.ts';
+import type { Plan } from '../core/deploy/plan-types.ts';
 import { startProbation } from '../core/rollout/probation.ts';
 import {
   advance,

@@ -8,7 +8,8 @@ import {
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { healthyDeadlineOf } from '../../placement/core/resolved-spec.ts';
-import { applyChange, deployedIn } from './deployments.ts';
+import { applyChange } from './apply-change.ts';
+import { deployedIn } from './deployments.ts';
 import { runningOperation } from './operations.ts';
 import { copyVersion, readVersion } from './versions.ts';
 

@@ -14,7 +14,8 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { operationWrite } from '../../../foundation/operations/core/lifecycle.ts';
 import { appRecords } from '../records.ts';
-import { applyChange, deployedIn, withDeployment } from './deployments.ts';
+import { applyChange } from './apply-change.ts';
+import { deployedIn, withDeployment } from './deployments.ts';
 import { refuseJobSettings } from './job-deployments.ts';
 import { newOperation, runningOperation, supersede } from './operations.ts';
 import { continueRollout, isRolling, pause, type Rolling, resume, revert } from './rollout/rollout.ts';

@@ -1,13 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { MeshConditions, PlacedContainer } from '../../../../agent/foundation/hosts/core/placed-container.ts';
-import {
-  evaluateFailures,
-  type Plan,
-  planDeployment,
-  planRemoval,
-  restoreDeployments,
-} from '../../../../agent/workloads/apps/core/deploy/plan.ts';
+import { evaluateFailures } from '../../../../agent/workloads/apps/core/deploy/evaluate-failures.ts';
+import { planDeployment, planRemoval } from '../../../../agent/workloads/apps/core/deploy/plan.ts';
+import type { Plan } from '../../../../agent/workloads/apps/core/deploy/plan-types.ts';
 import { NO_VOLUMES } from '../../../../agent/workloads/apps/core/deploy/version-volumes.ts';
+import { restoreDeployments } from '../../../../agent/workloads/apps/core/deployments.ts';
 import type { ContainerId, HostId, OperationId } from '../../../../protocol/ids.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 

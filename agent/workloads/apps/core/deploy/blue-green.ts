@@ -1,7 +1,9 @@
 import { limits } from '../../../../../protocol/limits.ts';
 import type { RolloutOrigin } from '../../../../../protocol/schemas/workloads/rollout.ts';
 import { isGone, isReachable, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
-import { isOfDeployed, type Plan, type PlanInput, planDeployment } from './plan.ts';
+import { planDeployment } from './plan.ts';
+import type { Plan, PlanInput } from './plan-types.ts';
+import { isOfDeployed } from './select-containers.ts';
 
 /**
  * Plans a blue-green rollout until its old containers may be removed. The old and the new containers are planned as two separate

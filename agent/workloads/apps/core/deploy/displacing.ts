@@ -2,7 +2,7 @@ import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import type { PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 import { previewParentOf } from '../stacks.ts';
-import type { PlaceAction } from './plan.ts';
+import type { PlaceAction } from './plan-types.ts';
 
 /**
  * Returns the replicas of a placement that may displace others. A preview displaces nothing. Neither does a replica whose old
