@@ -1,7 +1,6 @@
 import type Docker from 'dockerode';
 import type { ContainerNames, EngineEndpoint, EngineLan, EngineNetwork, ExtraAttachment } from '../engine.ts';
 import { networkOptions } from './create-options.ts';
-
 import { type DockerClient, ignoreNotFound, WRITE_MS } from './docker-client.ts';
 
 /** Creates and removes networks, and connects containers to them. */

@@ -1,6 +1,5 @@
 import type Docker from 'dockerode';
 import type { ServiceChange } from '../engine.ts';
-
 import { type DockerClient, ignoreNotFound } from './docker-client.ts';
 
 /** Changes and removes the services of Docker Swarm. */
