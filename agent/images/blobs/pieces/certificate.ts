@@ -69,7 +69,9 @@ export function makeCertificate(privateKey: Uint8Array, nowMs: number): HostCert
 export function hostOfCertificate(der: Uint8Array, nowMs: number): HostId | undefined {
   if (der.length > CERTIFICATE_BYTES_MAX) return undefined;
   try {
-    return isValid(new X509Certificate(der), nowMs) ? provenHost(der) : undefined;
+    const certificate = new X509Certificate(der);
+    // Node.js ignores bytes after a certificate. It must have checked exactly those that `provenHost` reads.
+    return certificate.raw.equals(der) && isValid(certificate, nowMs) ? provenHost(der) : undefined;
   } catch {
     // Node.js throws on malformed certificates and keys.
     return undefined;

@@ -31,7 +31,7 @@ function encodeLength(length: number): number[] {
 /** Encodes an object identifier such as `2.5.4.3`. */
 export function encodeObjectId(dotted: string): Buffer {
   const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
-  return encode(tags.objectId, Buffer.from([first * 40 + second, ...rest.flatMap(base128)]));
+  return encode(tags.objectId, Buffer.from([first * 40 + second, ...rest].flatMap(base128)));
 }
 
 function base128(arc: number): number[] {
@@ -40,10 +40,11 @@ function base128(arc: number): number[] {
   return bytes;
 }
 
-/** Encodes a time. Years up to 2049 have two digits, and later years have four (RFC 5280, 4.1.2.5). */
+/** Encodes a time. The years 1950 to 2049 have two digits, and other years have four (RFC 5280, 4.1.2.5). */
 export function encodeTime(atMs: number): Buffer {
   const digits = `${new Date(atMs).toISOString().replaceAll(/[-:T]|\..*/g, '')}Z`;
-  const isShort = new Date(atMs).getUTCFullYear() < 2050;
+  const year = new Date(atMs).getUTCFullYear();
+  const isShort = year >= 1950 && year < 2050;
   return isShort
     ? encode(tags.utcTime, Buffer.from(digits.slice(2)))
     : encode(tags.generalizedTime, Buffer.from(digits));
@@ -86,6 +87,7 @@ function decodeOne(buffer: Buffer): DerValue | undefined {
   // An indefinite length (0x80) is valid only in BER. Three length bytes already allow 16 MiB.
   if (first === 0x80 || lengthBytes > 3 || buffer.length < start) return undefined;
   const length = lengthBytes === 0 ? first : buffer.readUIntBE(2, lengthBytes);
-  if (buffer.length < start + length) return undefined;
+  // DER allows only the shortest form of a length (X.690, 10.1).
+  if (encodeLength(length).length !== 1 + lengthBytes || buffer.length < start + length) return undefined;
   return { tag, content: buffer.subarray(start, start + length), raw: buffer.subarray(0, start + length) };
 }
