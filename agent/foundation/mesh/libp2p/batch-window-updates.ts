@@ -13,7 +13,7 @@ const BATCH_STREAMS = 64;
 
 /**
  * Makes a muxer return a stream's window in steps of 16 KiB. Yamux answers every data frame with a window update, which doubles the
- * packets and wake-ups that small messages cause.
+ * packets and wake-ups that small messages cause. Its test runs the real yamux, and fails once that no longer does so.
  */
 export function batchingWindowUpdates(muxing: StreamMuxerFactory): StreamMuxerFactory {
   return {

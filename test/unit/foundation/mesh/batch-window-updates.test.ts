@@ -1,5 +1,7 @@
-import type { MessageStream, StreamMuxer } from '@libp2p/interface';
-import { expect, it } from 'vitest';
+import { once } from 'node:events';
+import { type MessageStream, StreamMessageEvent, type StreamMuxer, type StreamMuxerFactory } from '@libp2p/interface';
+import { yamux } from '@libp2p/yamux';
+import { describe, expect, it } from 'vitest';
 import { batchingWindowUpdates } from '../../../../agent/foundation/mesh/libp2p/batch-window-updates.ts';
 
 const [DATA, UPDATE] = [0, 1];
@@ -44,4 +46,79 @@ it('does not keep the updates of streams that have ended', () => {
   const { send, written } = open();
   for (let stream = 0; stream < 1_000; stream++) send(frame(UPDATE, 0, stream, 1));
   expect(Buffer.concat(written).length / 12).toBeGreaterThan(900);
+});
+
+describe('with the real yamux', () => {
+  const ignore = () => {};
+  const log: MessageStream['log'] = Object.assign(() => {}, {
+    error: ignore,
+    trace: ignore,
+    enabled: false,
+    newScope: () => log,
+  });
+  const plain = yamux({ enableKeepAlive: false })();
+  const batching = batchingWindowUpdates(plain);
+
+  /** Connects two muxers. The receiver closes each stream that the sender has closed. */
+  function connect(factory: StreamMuxerFactory) {
+    const received = { bytes: 0, replies: 0 };
+    const outbound = new EventTarget();
+    const inbound = new EventTarget();
+    const muxerOn = (own: EventTarget, peer: EventTarget, direction: string) => {
+      const send: MessageStream['send'] = (data) => {
+        if (own === inbound) received.replies++;
+        setImmediate(() => peer.dispatchEvent(new StreamMessageEvent(data)));
+        return true;
+      };
+      return factory.createStreamMuxer(
+        Object.assign(own, { direction, log, send, status: 'open' }) as unknown as MessageStream,
+      );
+    };
+    const sender = muxerOn(outbound, inbound, 'outbound');
+    muxerOn(inbound, outbound, 'inbound').addEventListener('stream', ({ detail: stream }) => {
+      stream.addEventListener('message', ({ data }) => {
+        received.bytes += data.byteLength;
+      });
+      stream.addEventListener('remoteCloseWrite', () => void stream.close());
+    });
+
+    /** Sends messages on a new stream, and waits until both sides have closed it. */
+    async function transfer(count: number, sizeBytes: number): Promise<void> {
+      const stream = await sender.createStream();
+      const closed = once(stream, 'close');
+      for (let sent = 0; sent < count; sent++) if (!stream.send(Buffer.alloc(sizeBytes))) await once(stream, 'drain');
+      await stream.close();
+      await closed;
+    }
+    return { sender, received, transfer };
+  }
+
+  it('is still needed, because yamux answers every message', async () => {
+    const { received, transfer } = connect(plain);
+    await transfer(100, 100);
+    expect(received.replies).toBeGreaterThanOrEqual(100);
+  });
+
+  it('answers small messages only to open and close their stream', async () => {
+    const { received, transfer } = connect(batching);
+    await transfer(100, 100);
+    expect(received).toEqual({ bytes: 10_000, replies: 2 });
+  });
+
+  it.each([1_000, 16_383, 300_000])(
+    'never stalls a sender that fills many windows with messages of %i bytes',
+    async (sizeBytes) => {
+      const { received, transfer } = connect(batching);
+      const count = Math.ceil(2_000_000 / sizeBytes);
+      void transfer(count, sizeBytes);
+      await expect.poll(() => received.bytes).toBe(count * sizeBytes);
+    },
+  );
+
+  it('keeps the connection when it returns the window of streams that have ended', async () => {
+    const { sender, received, transfer } = connect(batching);
+    for (let stream = 0; stream < 100; stream++) await transfer(2, 1);
+    // One reply is the batch of 64 streams.
+    expect([sender.status, received]).toEqual(['open', { bytes: 200, replies: 201 }]);
+  });
 });
