@@ -4,6 +4,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { lists } from './generate/lists.ts';
+import { programs } from './generate/programs.ts';
 import { protobuf } from './generate/protobuf.ts';
 
 /** A generated file. `path` is relative to the repository root. */
@@ -15,6 +16,7 @@ export interface Generated {
 const generators: readonly ((root: string) => Promise<readonly Generated[]>)[] = [
   protobuf,
   lists,
+  programs,
   // These load the agent, which imports the files that are generated above.
   async (root) => (await import('./generate/openapi.ts')).openApi(root),
   async () => (await import('./generate/cli-reference.ts')).cliReference(),

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { SUPERVISOR } from '../../agent/data/databases/ha/core/supervisor.ts';
+import { SUPERVISOR_PY } from '../../agent/data/databases/ha/core/programs/generated.ts';
 import { x509Signer } from '../../agent/traffic/certificates/x509-signer.ts';
 import type { Database } from '../../protocol/schemas/data/database.ts';
 import type { Container } from '../../protocol/schemas/foundation/host.ts';
@@ -61,7 +61,7 @@ async function compareReplicated() {
   const names = cluster.hosts.map(({ ip }, index) => `--add-host ${index}.db:${ip}`).join(' ');
   for (const [index, host] of cluster.hosts.entries()) {
     const script = `${cluster.diskOf(host)}/replica.py`;
-    await writeFile(script, SUPERVISOR);
+    await writeFile(script, SUPERVISOR_PY);
     const identity = `--hostname ${index}.db -e SHOAL_REPLICA=${index} -e SHOAL_APP=db -e HA_KEY='${certPem}${keyPem}'`;
     const mounts = `-v etcd:/var/lib/shoal-ha -v ${script}:/replica.py --tmpfs /run/shoal-ha`;
     await run(

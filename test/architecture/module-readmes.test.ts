@@ -16,7 +16,7 @@ const paths = ['agent', 'bin', 'console', 'docs', 'examples', 'protocol', 'scrip
 /** The code without its comments, which may be as outdated as a README. */
 const code = [
   ...['agent', 'protocol', 'test/sim/framework'].flatMap(sourcesIn).map(codeOf),
-  ...paths.filter((path) => /^bin\/|^agent\/.*\.(lua|conf)$/.test(path)).map(read),
+  ...paths.filter((path) => /^bin\/|^agent\/.*\.(lua|conf|sh|sql|py)$/.test(path)).map(read),
 ].join('\n');
 const words = new Set(code.match(/\w+(?:-\w+)*/g));
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { SUPERVISOR_COMMAND } from '../../agent/data/databases/ha/core/supervisor.ts';
+import { SUPERVISOR_COMMAND } from '../../agent/data/databases/ha/core/specs.ts';
 import { FIND_OBSTACLES, LEAVE_CLUSTER, MEASURE_DATA } from '../../agent/data/databases/ha/scripts.ts';
 import type { EngineContainer, Exec } from '../../agent/foundation/docker/engine.ts';
 import { labelKeys } from '../../agent/workloads/runtime/labels.ts';

@@ -23,7 +23,7 @@ function serverOn(files: Files, clock: Clock) {
   let logged = rowsAfter(commitsIn(files.get('wal') ?? ''));
   return (sql: string): string | undefined => {
     const [rows = '', wal = '', nowMs] = [files.get('rows'), files.get('wal'), Math.floor(clock.nowMs())];
-    if (sql.startsWith('DO')) return void files.set('slot', '');
+    if (sql.startsWith('\\set lsn')) return void files.set('slot', '');
     if (sql.includes('system_identifier')) return `1 ${2 ** 30} 1024 ${nowMs}`;
     const [, file, offset, size] = /pg_wal\/([\w.]+)', (\d+), (\d+)/.exec(sql) ?? [];
     const isGone = file?.endsWith('.history') || Number(offset) < Number(files.get('wal-deleted') ?? 0);
@@ -75,7 +75,7 @@ function walExec(engine: FakeEngine, clock: Clock, engineId: string, script: str
       if (container()?.state !== 'running' || output.writableEnded) return end(137);
       input += Buffer.from(bytes);
       if (script !== readLogCommand[2]) return;
-      for (const value of input.split(/^(?=COPY|DO)/m).flatMap((sql) => answer(sql) ?? []))
+      for (const value of input.split(/^(?=COPY|\\set lsn)/m).flatMap((sql) => answer(sql) ?? []))
         output.write({
           stream: 'stdout',
           bytes: Buffer.concat([Buffer.alloc(21), frameOf(Buffer.from(value)), Buffer.alloc(2)]),

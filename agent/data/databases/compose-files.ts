@@ -1,5 +1,6 @@
 import { databaseEngines, dataPathOf } from '../../../protocol/data/database-engines.ts';
 import type { DatabaseEngine } from '../../../protocol/schemas/data/database.ts';
+import { START_REDIS_SH, START_VALKEY_SH } from './programs/generated.ts';
 import { SKIP_EMPTY_AUTH } from './scripts.ts';
 
 /** The variable that holds the generated password. */
@@ -30,27 +31,16 @@ volumes:
 `;
 }
 
-/**
- * The server reads its settings from stdin, because any local user can read the arguments of a process.
- * Every byte of the password is escaped, because that syntax interprets quotes and backslashes. An empty one turns the login off.
- */
-const keyValue = (engine: 'redis' | 'valkey') =>
+/** Doubles each dollar sign, so that Compose leaves the variables of a script to the shell. */
+const withoutInterpolation = (script: string) => script.replaceAll('$', () => '$$');
+
+const keyValue = (engine: 'redis' | 'valkey', startScript: string) =>
   composeFile(
     engine,
     `    environment:
       REDISCLI_AUTH: ${password}
-    command:
-      - sh
-      - -c
-      - |
-        : "$\${REDISCLI_AUTH?}"
-        escaped=$$(printf %s "$$REDISCLI_AUTH" | od -An -v -tx1 | tr -d '\\n' | sed 's/ /\\\\x/g')
-        exec docker-entrypoint.sh ${engine}-server - "$$@" <<END
-        requirepass "$\${REDISCLI_AUTH:+$\${escaped:?}}"
-        appendonly yes
-        repl-diskless-sync no
-        END`,
-    `[CMD-SHELL, '${SKIP_EMPTY_AUTH.replace('$', '$$$$')}; test "$$(${engine}-cli ping 2>&1)" = PONG']`,
+    command: [sh, -c, ${JSON.stringify(withoutInterpolation(startScript))}]`,
+    `[CMD-SHELL, '${withoutInterpolation(SKIP_EMPTY_AUTH)}; test "$$(${engine}-cli ping 2>&1)" = PONG']`,
   );
 
 /** The Compose files from which `shoal db create` makes its apps. */
@@ -74,8 +64,8 @@ export const composeFiles: Record<DatabaseEngine, string> = {
       MARIADB_ROOT_HOST: localhost`,
     '[CMD, healthcheck.sh, --connect, --innodb_initialized]',
   ),
-  redis: keyValue('redis'),
-  valkey: keyValue('valkey'),
+  redis: keyValue('redis', START_REDIS_SH),
+  valkey: keyValue('valkey', START_VALKEY_SH),
   // The temporary server listens only on 127.0.0.1. Starting mongosh for each check would keep a core busy.
   mongodb: composeFile(
     'mongodb',

@@ -13,7 +13,7 @@ import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineStream } from '../../foundation/mesh/define-call.ts';
 import { requireContainer } from '../../workloads/runtime/require-container.ts';
 import { encodeExport } from './commit-image.ts';
-import { FILE_SCRIPT } from './core/file-script.ts';
+import { SERVE_FILES_SH } from './programs/generated.ts';
 
 /** Concurrent streams on one host. An export keeps a CPU core busy. */
 const STREAMS_MAX = { script: 64, export: 2 };
@@ -35,7 +35,7 @@ export interface ContainerStreamsDeps {
   readonly findLocalContainer: (containerId: string) => ContainerState | undefined;
 }
 
-/** Connects to `FILE_SCRIPT` in a container on any host, or to an export of its file system. The caller checks permissions. */
+/** Connects to `serve-files.sh` in a container on any host, or to an export of its file system. The caller checks permissions. */
 export class ContainerStreams {
   readonly #deps: ContainerStreamsDeps;
   readonly #limits = {
@@ -83,7 +83,7 @@ export class ContainerStreams {
   }
 
   async #script(engineId: string, user: string | undefined, signal: AbortSignal): Promise<Duplex> {
-    const request = { command: ['/bin/sh', '-c', FILE_SCRIPT], tty: false, cols: 0, rows: 0, ...(user && { user }) };
+    const request = { command: ['/bin/sh', '-c', SERVE_FILES_SH], tty: false, cols: 0, rows: 0, ...(user && { user }) };
     const exec = await this.#deps.engine.exec(engineId, request, signal);
     async function* output() {
       for await (const { stream, bytes } of exec.output) if (stream === 'stdout') yield bytes;

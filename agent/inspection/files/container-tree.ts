@@ -3,7 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { DirectoryEntry, FileInfo, FileTree } from '../../../protocol/inspection/file-tree.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
-import { parseEntries } from './core/file-script.ts';
+import { parseEntries } from './core/parse-entries.ts';
 import { asOperand, ScriptClient } from './script-client.ts';
 
 /** Each read or write starts a few processes, so data moves in large blocks. */
@@ -19,7 +19,7 @@ export class ContainerTree implements FileTree {
     this.workdir = workdir;
   }
 
-  /** @param stream the input and output of `FILE_SCRIPT`, which the caller closes */
+  /** @param stream the input and output of `serve-files.sh`, which the caller closes */
   static async connect(stream: Duplex, clock: Clock): Promise<ContainerTree> {
     const script = new ScriptClient(stream, clock);
     const workdir = await script.run('hello', '.').catch((cause: unknown) => {

@@ -10,7 +10,7 @@ const TIMEOUT_MS = 60_000;
 const RESPONSE_BYTES_MAX = 4 * 1024 ** 2;
 const PATH_LENGTH_MAX = 4_096;
 
-/** Sends requests to `FILE_SCRIPT`, one at a time. */
+/** Sends requests to `serve-files.sh`, one at a time. */
 export class ScriptClient {
   readonly #stream: Duplex;
   readonly #clock: Clock;

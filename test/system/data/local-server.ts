@@ -1,18 +1,25 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
+import type { WalDeps } from '../../../agent/data/backups/wal/deps.ts';
+import { LogSession } from '../../../agent/data/backups/wal/log-session.ts';
 import { ContainerTasks, type ContainerTasksDeps, type Server } from '../../../agent/data/databases/container-tasks.ts';
 import { loadUpload } from '../../../agent/data/databases/import/load-upload.ts';
 import type { Exec } from '../../../agent/foundation/docker/engine.ts';
+import { systemClock } from '../../../agent/foundation/lib/system-clock.ts';
 import { toDetail } from '../../../protocol/messages/message.ts';
 import type { DatabaseEngine } from '../../../protocol/schemas/data/database.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 export const hasProgram = (name: string) => spawnSync(name, ['--version']).status === 0;
+
+/** Checks for Debian's etcd and Patroni, which the supervisor runs by their paths. */
+export const hasPatroni = (version = /^patroni/) =>
+  existsSync('/usr/bin/etcd') && version.test(String(spawnSync('/usr/bin/patroni', ['--version']).stdout));
 
 /** A database server that is a local process. Shoal's scripts run beside it, as they would in its container. */
 export class LocalServer {
@@ -26,10 +33,17 @@ export class LocalServer {
   } as unknown as ContainerTasksDeps);
   #stop = async () => {};
 
-  constructor(engine: DatabaseEngine, envOf: (folder: string) => Record<string, string>) {
+  constructor(engine: DatabaseEngine, envOf: (folder: string) => Record<string, string> = () => ({})) {
     chmodSync(this.folder, 0o777);
+    mkdirSync(join(this.folder, 'bin'));
     this.#server = { engine, hostId: 'local', containerId: 'local' } as Server;
-    this.#options = { cwd: this.folder, env: { ...process.env, LC_ALL: 'C.UTF-8', ...envOf(this.folder) } };
+    const PATH = `${this.folder}/bin:${process.env.PATH}`;
+    this.#options = { cwd: this.folder, env: { ...process.env, PATH, LC_ALL: 'C.UTF-8', ...envOf(this.folder) } };
+  }
+
+  /** Puts a shell script first on the PATH, in the place of a program that the image would have. */
+  addProgram(name: string, script: string): void {
+    writeFileSync(join(this.folder, 'bin', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   }
 
   /** Runs the server as `nobody`, and waits until `check` succeeds. */
@@ -53,6 +67,19 @@ export class LocalServer {
   run(script: string, input = ''): Buffer {
     const options = { ...this.#options, input, stdio: 'pipe', maxBuffer: 2 ** 28 } as const;
     return execFileSync('bash', ['-o', 'pipefail', '-ec', script], options);
+  }
+
+  /** Runs one of Shoal's commands, and returns its output without the last line break. @throws Error with its errors if it fails */
+  runCommand([program = '', ...args]: readonly string[] = [], input: string | Buffer = ''): string {
+    const { status, stdout, stderr } = spawnSync(program, args, { ...this.#options, input, encoding: 'utf8' });
+    if (status !== 0) throw new Error(`exit code ${status}: ${stdout}${stderr}`);
+    return stdout.trimEnd();
+  }
+
+  /** Opens the session through which the archive reads the log of PostgreSQL. */
+  openLog(): LogSession {
+    const deps = { databaseTasks: this.#tasks, clock: systemClock } as unknown as WalDeps;
+    return new LogSession(deps, this.#server, new AbortController().signal);
   }
 
   async import(dump: Buffer, chosenName?: string) {

@@ -1,7 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CLONE_OPTIONS } from '../../../agent/data/databases/ha/core/supervisor.ts';
+import { SUPERVISOR_PY } from '../../../agent/data/databases/ha/core/programs/generated.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { hasProgram, LocalServer } from './local-server.ts';
+
+const CLONE_OPTIONS = /^CLONE_OPTIONS = (.*)/m.exec(SUPERVISOR_PY)?.[1]?.match(/[\w=-]+/g) ?? expect.unreachable();
 
 if (!hasProgram('initdb')) it.todo('clones PostgreSQL: it needs initdb');
 

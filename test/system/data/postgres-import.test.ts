@@ -132,10 +132,7 @@ describe.runIf(hasProgram('initdb'))('an import into PostgreSQL', { tags: 'long'
   describe('with defaults that were set for the apps', () => {
     const asOwner = (sql: string) =>
       query(target, 'postgres', `SET ROLE NONE; SET default_transaction_read_only = off; ${sql}`);
-    const run = (command: readonly string[] = [], input = '') => {
-      const words = command.map((word) => `'${word.replaceAll("'", `'\\''`)}'`);
-      return target.run(words.join(' '), input).toString().trim();
-    };
+    const run = (command?: readonly string[], input = '') => target.runCommand(command, input);
 
     beforeEach(() => {
       asOwner(`CREATE ROLE limited; CREATE ROLE shoal_ha;

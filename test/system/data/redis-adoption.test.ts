@@ -6,16 +6,14 @@ if (!hasProgram('redis-server')) it.todo('undoes the adoption of Redis: it needs
 
 /** Runs a server that has one key. It listens only on a socket, which a `redis-cli` in its folder knows. */
 async function startRedis(options: string) {
-  const server = new LocalServer('redis', (folder) => ({ PATH: `${folder}:${process.env.PATH}` }));
-  server.run(
-    `printf '#!/bin/sh\\nexec %s -s socket "$@"' "$(command -v redis-cli)" >cli; chmod +x cli; mv cli redis-cli`,
-  );
+  const server = new LocalServer('redis');
+  server.addProgram('redis-cli', 'exec /usr/bin/redis-cli -s socket "$@"');
   const start = () => server.start(`exec redis-server --port 0 --unixsocket socket ${options}`, 'redis-cli dbsize');
   await start();
   onTestFinished(() => server.stop());
   server.run('redis-cli set order 7');
   return {
-    run: (words: string[]) => server.run(words.map((word) => `'${word.replaceAll("'", `'\\''`)}'`).join(' ')),
+    run: (command: string[]) => server.runCommand(command),
     async orderAfterRestart() {
       await server.halt();
       await start();

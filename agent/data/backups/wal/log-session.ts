@@ -6,7 +6,8 @@ import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Server } from '../../databases/container-tasks.ts';
 import { lsnTextOf } from './core/positions.ts';
 import type { WalDeps } from './deps.ts';
-import { readLogCommand, WAL_SLOT } from './scripts.ts';
+import { KEEP_LOG_SQL } from './programs/generated.ts';
+import { readLogCommand } from './scripts.ts';
 
 /** Longer than the pause of a backup. */
 const RESPONSE_MS = 30_000;
@@ -88,13 +89,7 @@ export class LogSession implements Disposable {
 
   /** Makes the server keep its log from an LSN on. It replaces a slot that has exceeded its limit. The next query reports a failure. */
   keepFrom(lsn: number): void {
-    const slot = `FROM pg_replication_slots WHERE slot_name = '${WAL_SLOT}'`;
-    const to = `'${lsnTextOf(lsn)}'`;
-    this.#input.write(`DO $$ BEGIN
-      PERFORM pg_drop_replication_slot(slot_name) ${slot} AND (restart_lsn IS NULL OR wal_status = 'lost');
-      PERFORM pg_create_physical_replication_slot('${WAL_SLOT}', true) WHERE NOT EXISTS (SELECT ${slot});
-      PERFORM pg_replication_slot_advance(slot_name, ${to}) ${slot} AND restart_lsn < ${to};
-    END $$;\n`);
+    this.#input.write(`\\set lsn ${lsnTextOf(lsn)}\n${KEEP_LOG_SQL}`);
   }
 
   async #fields(pattern: RegExp, expressions: readonly string[]): Promise<string[]> {

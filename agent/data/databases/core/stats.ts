@@ -1,21 +1,12 @@
 import type { DatabaseRecord, DatabaseStats } from '../../../../protocol/schemas/data/database.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
-import { SESSION_OPTIONS } from './postgres-session.ts';
+import { READ_STATS_SH } from './programs/generated.ts';
 
-/** The search path keeps the superuser from calling the functions of other users. */
-const SCRIPT = `
-export PGOPTIONS='${SESSION_OPTIONS} -c statement_timeout=4s -c search_path=pg_catalog'
-exec psql --no-psqlrc --no-password --username "$1" --dbname postgres -At -F ' ' --set ON_ERROR_STOP=1 <<'END'
-SELECT 'server', (SELECT sum(pg_database_size(oid)) FROM pg_database WHERE NOT datistemplate), count(*), current_setting('max_connections')
-FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid();
-SELECT 'standby', host(client_addr), sync_state, greatest(pg_current_wal_lsn() - replay_lsn, 0), greatest(round(extract(epoch FROM replay_lag) * 1000), 0)
-FROM pg_stat_replication WHERE replay_lsn IS NOT NULL LIMIT 32;
-END`;
-
+/** Returns the command that prints the statistics of a PostgreSQL server. */
 export const statsCommandOf = ({ user }: Pick<DatabaseRecord, 'user'>): string[] => [
   'sh',
   '-c',
-  SCRIPT,
+  READ_STATS_SH,
   'read-stats',
   user,
 ];

@@ -15,7 +15,8 @@ import { localTree } from '../../../../agent/cli/local-tree.ts';
 import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
 import { BLOCK_BYTES, BlockWriter, ContainerTree } from '../../../../agent/inspection/files/container-tree.ts';
 import { committedConfig } from '../../../../agent/inspection/files/core/committed-config.ts';
-import { FILE_SCRIPT, parseEntries } from '../../../../agent/inspection/files/core/file-script.ts';
+import { parseEntries } from '../../../../agent/inspection/files/core/parse-entries.ts';
+import { SERVE_FILES_SH } from '../../../../agent/inspection/files/programs/generated.ts';
 import { serveSftp } from '../../../../agent/inspection/files/sftp/serve-sftp.ts';
 import { SftpSession } from '../../../../agent/inspection/files/sftp/sftp-session.ts';
 import { packFiles, unpackFiles } from '../../../../protocol/inspection/file-archive.ts';
@@ -37,7 +38,7 @@ beforeEach(() => {
 function connect(tools = 'coreutils'): Promise<ContainerTree> {
   fs.mkdirSync(at('bin'));
   if (tools === 'busybox') execFileSync('busybox', ['--install', '-s', at('bin')]);
-  const { stdin, stdout } = spawn('sh', ['-c', FILE_SCRIPT], { cwd: root, env: { PATH: `${at('bin')}:/bin` } });
+  const { stdin, stdout } = spawn('sh', ['-c', SERVE_FILES_SH], { cwd: root, env: { PATH: `${at('bin')}:/bin` } });
   onTestFinished(() => void stdin.end());
   return ContainerTree.connect(Duplex.from({ readable: stdout, writable: stdin }), systemClock);
 }

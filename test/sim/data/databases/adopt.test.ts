@@ -180,7 +180,7 @@ it('has Redis save its data before the stop, and drops that file after an undo',
     for (const { engine } of mesh.hosts)
       engine.exec = async (_id, { command }) => {
         const isProbe = command.includes('probe-server');
-        if (!isProbe) scripts.push(command.at(-1) ?? '');
+        if (!isProbe) scripts.push(command.at(-2) ?? '');
         const probe = ['8.0.1', '/data', 'default', '0', 'secret', '', ''].join('\0');
         return new FakeExec({ command: [isProbe ? probe : 'cat'], tty: false, cols: 0, rows: 0 });
       };

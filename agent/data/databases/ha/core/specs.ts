@@ -1,9 +1,11 @@
 import type { DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
 import type { RoleSpec, VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
 import { etcdVolumeOf, haSecretOf } from '../../../../storage/volumes/core/database-owners.ts';
-import { SUPERVISOR, SUPERVISOR_COMMAND } from './supervisor.ts';
+import { SUPERVISOR_PY } from './programs/generated.ts';
 
-const [, SUPERVISOR_PATH] = SUPERVISOR_COMMAND;
+/** Where a replica has `programs/supervisor.py`, its main process. */
+export const SUPERVISOR_PATH = '/etc/shoal-ha.py';
+export const SUPERVISOR_COMMAND = ['/usr/bin/python3', SUPERVISOR_PATH] as const;
 const ETCD_PATH = '/var/lib/shoal-ha';
 const RUN_PATH = '/run/shoal-ha';
 const KEY_VARIABLE = 'HA_KEY';
@@ -28,7 +30,7 @@ export function asReplicated(given: VersionSpec, record: DatabaseRecord): Versio
     image: record.ha?.image ?? spec.image,
     entrypoint: [...SUPERVISOR_COMMAND, 'run'],
     volumes: volumes.map((mount) => ({ ...mount, sharing: 'per-replica' })),
-    files: [...(spec.files ?? []), { path: SUPERVISOR_PATH, content: SUPERVISOR }],
+    files: [...(spec.files ?? []), { path: SUPERVISOR_PATH, content: SUPERVISOR_PY }],
     secrets: [...(spec.secrets ?? []), { name: haSecretOf(record.name), env: KEY_VARIABLE }],
     tmpfs: [...(spec.tmpfs ?? []), RUN_PATH],
     health: {

@@ -1,9 +1,11 @@
-import { NO_TRANSACTION_TIMEOUT } from '../../core/postgres-session.ts';
 import type { Report } from './report.ts';
 import type { Dialect, Span } from './sql-filter.ts';
 
 /** Further roles of a dump count as unknown. */
 const ROLE_NAMES_MAX = 10_000;
+/** Turns off a limit that a dump can set for its database. Servers before version 17 refuse a plain `SET` of it. */
+const NO_TRANSACTION_TIMEOUT =
+  "SELECT pg_catalog.set_config(name, '0', false) FROM pg_catalog.pg_settings WHERE name = 'transaction_timeout';";
 const ID = String.raw`(?:"(?:[^"]|""){1,63}"|[\w$\x80-\xff]{1,63})`;
 /** Compiles a pattern in which `<id>` is an identifier, and `<ids>` a list of them. */
 const sql = ({ source, flags }: RegExp) =>

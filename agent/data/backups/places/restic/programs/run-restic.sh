@@ -1,0 +1,21 @@
+# shellcheck shell=sh
+# The program of a restic container. Its arguments are restic's. The agent listens on the sockets in /work.
+set -u
+# shellcheck disable=SC2163 # each line is NAME=VALUE
+while IFS= read -r line; do export "$line"; done </work/env
+sparse=
+cd /tmp && mkfifo stdin stdout stderr || exit 1
+if [ "$1" = restore ] && restic help restore | grep -q -e --sparse; then sparse=yes; set -- "$@" --sparse; fi
+socat -u -b 262144 UNIX-CONNECT:/work/stdin - >stdin &
+socat -u -b 262144 - UNIX-CONNECT:/work/stdout <stdout & out=$!
+socat -u - UNIX-CONNECT:/work/stderr <stderr & err=$!
+(trap '' PIPE; exec restic "$@" <stdin >stdout 2>stderr) & restic=$!
+# When the agent closes `alive`, or dies, restic is interrupted, and removes its lock.
+{ socat -u UNIX-CONNECT:/work/alive -; kill -INT $restic; sleep 10; kill -KILL -1; } &
+wait $restic; status=$?
+wait $out $err
+[ "$1:$status" = restore:0 ] || exit $status
+# Before 0.15, restic cannot restore holes. They are made afterwards, except in programs, which could lose their capabilities.
+[ -n "$sparse" ] || find "$VOLUME" -type f -size +64k ! -perm /111 -exec sh -c '
+  for file; do touch -r "$file" /tmp/times && fallocate --dig-holes "$file"; touch -r /tmp/times "$file"; done' - {} +
+sync -f "$VOLUME"

@@ -1,0 +1,2 @@
+\ir ./find-kind.sql
+SELECT to_json(:'kind'::text);
