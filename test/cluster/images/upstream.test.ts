@@ -88,8 +88,9 @@ describe('an upstream registry', () => {
     await upstream.machine.close();
     upstream = await Upstream.start(cluster, 'bot:secret-7');
     await upstream.client.push('x/private', '1', image);
-    const denied = await docker(cluster, h1, 'pull', `${nameOf('x/private')}:1`);
-    expect(denied.err).toMatch(/401.*shoal image upstream set/);
+    // The registry's machine has just returned, and the kernel of a host may still remember its address as unreachable.
+    const denial = async () => (await docker(cluster, h1, 'pull', `${nameOf('x/private')}:1`)).err;
+    await expect.poll(denial).toMatch(/401.*shoal image upstream set/);
     await upstream.introduceTo(h1, { username: 'bot', password: 'secret-7' });
     await reachable(all, 'registry.test', true);
     expect(await pulledOnAll(cluster, all, `${nameOf('x/private')}:1`)).toEqual([idOf(image)]);
