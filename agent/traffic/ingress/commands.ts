@@ -8,7 +8,8 @@ import type { HooksOf } from '../../foundation/resources/serve-resource.ts';
 import { serveResource } from '../../foundation/resources/serve-resource.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import type { IngressApi } from './api.ts';
-import { deleteRoute, putRoute, refuseIngress } from './core/route-decisions.ts';
+import { refuseIngress } from './core/refuse-ingress.ts';
+import { deleteRoute, putRoute } from './core/route-decisions.ts';
 import { normalizeName } from './core/route-validation.ts';
 import { ingressSettingsRecord, routeRecords } from './records.ts';
 

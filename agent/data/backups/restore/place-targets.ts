@@ -2,7 +2,8 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
-import { haDatabaseOn, haVolumesOf } from '../../../storage/volumes/core/database-owners.ts';
+import { haDatabaseOn, haVolumesOf, primaryVolumeOf } from '../../../storage/volumes/core/database-owners.ts';
+import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
 import { linkedVolumes } from '../../../storage/volumes/core/mounts.ts';
 import { usersOf } from './core/targets.ts';
 import type { RestoreDeps } from './deps.ts';
@@ -40,4 +41,11 @@ export async function placeTargets(
     placed.push({ ...target, hostId });
   }
   return placed;
+}
+
+/** Checks whether the current data of a target can be read now. That of a highly available database is on its primary. */
+export function hasAvailableData({ records, volumeHost }: RestoreDeps, { stack, volume }: RestoreTarget): boolean {
+  const database = haDatabaseOn(records, stack, volume);
+  const copy = currentCopy(records, stack, database ? primaryVolumeOf(database) : volume);
+  return copy !== undefined && problemOfCopy(copy, volumeHost.stateOf) === undefined;
 }

@@ -148,8 +148,10 @@ export async function planSource(
   return { ...planned, command: running && command };
 }
 
+export type PlannedSource = Awaited<ReturnType<typeof planSource>>;
+
 /** Returns what users review of a source. The risks of changing apps without their data do not apply, nor do their warnings. */
-export function reviewOf({ review, draft }: Awaited<ReturnType<typeof planSource>>) {
+export function reviewOf({ review, draft }: PlannedSource) {
   const isMoot = ({ detail, codedDetail }: StackNotice) =>
     codedDetail?.code === 'stacks.stops-first' ||
     // The restore lists these itself, together with its other needs.

@@ -26,7 +26,7 @@ import {
 import type { RestoreDeps } from './deps.ts';
 import { needsOfUpload } from './plan-definition.ts';
 import type { PlannedRestore } from './plan-in-place.ts';
-import { InPlacePlanner } from './plan-in-place.ts';
+import { planInPlace } from './plan-in-place.ts';
 import { withLatestIfLost, withReplays } from './plan-replays.ts';
 import { reportDeniedImages } from './report-denied-images.ts';
 import { planTable } from './table/plan-table.ts';
@@ -144,7 +144,7 @@ async function prepare(deps: RestoreDeps, stack: string, given: RestoreOptions, 
   const saved = request.at === 'now' ? undefined : await openBackup(deps, stack, request, context);
   const { plan, ...planned }: PlannedRestore =
     saved && request.as === undefined
-      ? await new InPlacePlanner(deps, saved, request, context).plan()
+      ? await planInPlace(deps, saved, request, context)
       : await deps.platform.forks.prepare(
           stack,
           forkOptionsOf(request.as ?? '', request, saved && storedStackOf(deps, saved, request)),

@@ -23,16 +23,48 @@ import { namesOf } from '../../links/core/links.ts';
 import { isOffSite } from '../core/places.ts';
 import { scheduleOf } from '../schedules/core/schedules.ts';
 import type { RestoreChanges } from './core/changes.ts';
+import { databasesInTheWay } from './core/changes.ts';
 import { savedRoutesTaken } from './core/saved-objects.ts';
 import { includesApp, whyTargetStranded } from './core/targets.ts';
 import type { RestoreDeps } from './deps.ts';
+import type { InPlaceRestore } from './in-place-restore.ts';
+import { reportShared } from './plan-databases.ts';
 import type { SavedApps } from './plan-definition.ts';
+
+/*
+ * Tells the user of a restore in place what will differ from the backup, and what stands in the way.
+ *
+ * - An error prevents the restore. For example, a database now has the name of a restored app.
+ * - A warning names something that the restore leaves out or changes, such as a route whose address another stack has taken.
+ */
+
+/** Adds the errors and warnings of a planned restore to its draft. `after` is the catalog as it would be at the end. */
+export function reportInPlace(
+  { deps, stack, saved, request, draft, definition, databases }: InPlaceRestore,
+  targets: readonly RestoreTarget[],
+  changes: RestoreChanges,
+  after: CatalogView,
+): void {
+  const { records: old, backup } = saved;
+  for (const database of databases) reportShared(draft, stack, database, request);
+  for (const database of databasesInTheWay(deps.records, targets, changes))
+    draft.report('error', msg('restores.database-in-the-way', { database: `${database.stack}/${database.name}` }));
+  reportData(deps, draft, stack, targets, request);
+
+  if (definition && old) reportDefinition(draft, stack, old, definition, changes);
+  else if (!request.into) reportOtherDeploy(draft, backup);
+  if (definition) reportOpenedRoutes(draft, stack, definition, after);
+  if (old && !request.into) reportLostTargets(draft, stack, old, after);
+
+  const restoresApps = Boolean(definition?.running || definition?.others.length);
+  if (targets.length === 0 && !restoresApps) draft.report('error', msg('restores.no-data', { stack }));
+}
 
 const warn = (draft: Draft, names: string[], describe: (names: string[]) => Message) =>
   draft.notices.push(...noticeOf('warning', names, describe));
 
 /** Reports the volumes that cannot go to their hosts or keep their data, and what leaving the bin means. */
-export function reportData(
+function reportData(
   { records, volumeHost }: RestoreDeps,
   draft: Draft,
   stack: string,
@@ -53,27 +85,27 @@ export function reportData(
 }
 
 /** Warns if the stack runs other code than that of its restored data. */
-export function reportOtherDeploy(draft: Draft, { stack, deploy }: BackupRecord): void {
+function reportOtherDeploy(draft: Draft, { stack, deploy }: BackupRecord): void {
   if (deploy && deploy.operationId !== currentDeployOf(draft.before, stack)?.operationId)
     draft.report('warning', msg('restores.other-deploy', { number: deploy.number }));
 }
 
-/** Warns of the targets that the saved schedule has, and that the schedule after the restore lacks. */
-export function reportLostTargets(draft: Draft, stack: string, old: CatalogView, after: CatalogView): void {
+/** Warns of the backup targets that the saved schedule has, and that the schedule after the restore lacks. */
+function reportLostTargets(draft: Draft, stack: string, old: CatalogView, after: CatalogView): void {
   const { places } = scheduleOf(after, stack);
   const lost = scheduleOf(old, stack).places.filter((place) => isOffSite(place) && !places.includes(place));
   warn(draft, lost, (names) => msg('restores.targets-left-out', { names, stack }));
 }
 
 /** Warns of the routes of hand-made apps that return to weaker policies. The review of the source covers the others. */
-export function reportOpenedRoutes(draft: Draft, stack: string, { document }: SavedApps, after: CatalogView): void {
+function reportOpenedRoutes(draft: Draft, stack: string, { document }: SavedApps, after: CatalogView): void {
   const before = liveRoutes(draft.before, stack).filter(({ app }) => document.apps.every(({ name }) => name !== app));
   for (const { message } of openedUrls(draft.before, { before, after: liveRoutes(after, stack) }))
     draft.report('warning', message);
 }
 
 /** Reports how the restored stack will differ from the saved one. */
-export function reportDefinition(
+function reportDefinition(
   draft: Draft,
   stack: string,
   old: CatalogView,
@@ -104,7 +136,7 @@ export function reportDefinition(
   warn(draft, jobs, (names) => msg('restores.jobs-left-out', { names }));
   const was = readStack(old, stack);
   const is = readStack(view, stack);
-  // Its limits were in its record.
+  // The limits of a fork or a preview were in its stack record, which is not restored. The stack would come back without them.
   if ((was?.fork?.limits.length || was?.preview) && !(is?.fork ?? is?.preview))
     draft.report('error', msg('restores.was-copy', { stack }));
   if (old.get(gitStackRecords.key(stack)) && !view.get(gitStackRecords.key(stack)))

@@ -1,4 +1,4 @@
-import { annotationsOf } from './manifest-facts.ts';
+import { annotationsOf } from './annotations.ts';
 
 /** Docker's manifest format has no annotations. The blobs are the same in both formats. */
 const ociTypes: ReadonlyMap<unknown, string> = new Map([

@@ -1,10 +1,21 @@
 import { type Digest, isDigest } from '../../../../protocol/digest.ts';
 import type { FieldError } from '../../../../protocol/errors.ts';
-import { isMapping } from '../../../../protocol/foundation/setting-reader.ts';
+import { isMapping, withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Descriptor, ManifestFacts, PlatformDescriptor } from '../../../../protocol/schemas/images/image.ts';
+import { annotationFactsOf } from './annotations.ts';
 import { isImageConfig, isOptionalLayer, kindOfManifest } from './media-types.ts';
+
+/*
+ * Validates a manifest that a client has pushed or an upstream registry has sent, and extracts what its catalog record stores.
+ *
+ * - A manifest is either an image, with a config and layers, or an index of other manifests. A document with the fields of both is refused,
+ *   because clients could read two different things under one digest (CVE-2021-41190).
+ * - Its own media type and the Content-Type must agree. Docker's schema 1 is refused.
+ * - Every list and text that the record stores has a limit. Unknown fields are ignored, and `null` counts as absent, as Go clients send it.
+ * - The errors of all fields are reported together, unless the kind of the manifest is unclear.
+ */
 
 /** The digest, size and content type of a manifest's raw bytes. */
 export interface ManifestBytes {
@@ -24,17 +35,13 @@ export type ReadFacts =
   | { readonly ok: false; readonly message: Message; readonly fieldErrors: readonly FieldError[] };
 
 const MEDIA_TYPE_LENGTH_MAX = 256;
-/** The record keeps annotations for display and for referrers lists. Beyond these limits, it sets `hasMoreAnnotations`. */
-const ANNOTATIONS_MAX = 32;
-const ANNOTATION_KEY_LENGTH_MAX = 256;
-const ANNOTATION_LENGTH_MAX = 2_048;
-const ANNOTATIONS_LENGTH_MAX = 16_384;
-const REVISION_LENGTH_MAX = 128;
 const PLATFORM_LENGTH_MAX = 128;
 const ERRORS_MAX = 16;
-const REVISION_KEY = 'org.opencontainers.image.revision';
 
 type Json = Readonly<Record<string, unknown>>;
+
+/** What a manifest refers to. */
+type Contents = Pick<ManifestFacts, 'config' | 'layers' | 'manifests'>;
 
 /**
  * Validates a manifest and extracts the fields that its catalog record stores. It accepts OCI image-spec 1.1 manifests and
@@ -61,16 +68,6 @@ export function invalidManifest(fieldErrors: readonly FieldError[]): ReadFacts {
 export const artifactTypeOf = (facts: Pick<ManifestFacts, 'artifactType' | 'config'>): string | undefined =>
   facts.artifactType ?? facts.config?.mediaType;
 
-/** Returns the git commit from the labels of a parsed image config. It is used when the manifest has no revision annotation. */
-export function revisionOfConfig(config: unknown): string | undefined {
-  const { config: inner } = isMapping(config) ? config : {};
-  const { Labels: labels } = isMapping(inner) ? inner : {};
-  return isMapping(labels) ? revisionOf(labels[REVISION_KEY]) : undefined;
-}
-
-const revisionOf = (text: unknown): string | undefined =>
-  typeof text === 'string' && text !== '' && text.length <= REVISION_LENGTH_MAX ? text : undefined;
-
 /** Reads a manifest field by field. It continues after a validation error, so that all errors are reported together. */
 class Reader {
   readonly fieldErrors: FieldError[] = [];
@@ -80,61 +77,62 @@ class Reader {
     if (!isMapping(value)) return this.#invalid('', msg('images.field-not-object'));
     const mediaType = this.#mediaType(value, sentType);
     if (mediaType === undefined) return undefined;
-    const isIndex = kindOfManifest(mediaType) === 'index';
-    if (isIndex ? isSet(value.layers) || isSet(value.config) : isSet(value.manifests)) {
-      // A document that clients could read as either an image or an index has two meanings under one digest (CVE-2021-41190).
-      return this.#invalid(isIndex ? '/layers' : '/manifests', msg('images.field-not-allowed', { mediaType }));
-    }
-    const config = isIndex ? undefined : this.#descriptor(value.config, '/config');
-    const layers = this.#list(value.layers, '/layers', limits.layersPerManifest, (item, at) => this.#layer(item, at));
-    const { manifests, blobs } = this.#listed(value.manifests, '/manifests');
+    const contents =
+      kindOfManifest(mediaType) === 'index' ? this.#index(value, mediaType) : this.#image(value, mediaType);
+    if (contents === undefined) return undefined;
     const subject = isSet(value.subject) ? this.#descriptor(value.subject, '/subject')?.digest : undefined;
-    const artifactType = this.#artifactType(value.artifactType, config);
-    const all = annotationsOf(value);
-    const annotations = limitAnnotations(all);
-    const hasMoreAnnotations = Object.keys(all).length > Object.keys(annotations ?? {}).length;
-    const revision = isMapping(value.annotations) ? revisionOf(value.annotations[REVISION_KEY]) : undefined;
-    return {
-      mediaType,
-      ...(config === undefined ? {} : { config }),
-      layers: isIndex ? blobs : layers,
-      manifests,
-      ...(subject === undefined ? {} : { subject }),
-      ...(artifactType === undefined ? {} : { artifactType }),
-      ...(annotations === undefined ? {} : { annotations }),
-      ...(hasMoreAnnotations ? { hasMoreAnnotations } : {}),
-      ...(revision === undefined ? {} : { revision }),
-    };
+    const artifactType = this.#artifactType(value.artifactType, contents.config);
+    return { mediaType, ...contents, ...withoutUndefined({ subject, artifactType }), ...annotationFactsOf(value) };
   }
 
-  /** Takes the media type from the manifest or the Content-Type, which must agree. If neither has one, infers it from the fields. */
+  /** Returns the media type of the manifest, if Shoal supports it. */
   #mediaType(value: Json, sentType: string | undefined): string | undefined {
-    const sent = bare(sentType);
-    const own = isSet(value.mediaType) ? value.mediaType : undefined;
-    if (own !== undefined && typeof own !== 'string')
-      return this.#invalid('/mediaType', msg('images.field-not-string'));
-    if (own !== undefined && sent !== undefined && own !== sent) {
-      return this.#invalid(
-        '/mediaType',
-        msg('images.field-media-type-mismatch', { mediaType: own.slice(0, MEDIA_TYPE_LENGTH_MAX), sent }),
-      );
-    }
-    const mediaType = own ?? sent ?? guessed(value);
+    const mediaType = this.#declaredType(value, sentType);
+    if (mediaType === undefined) return undefined;
     const kind = kindOfManifest(mediaType);
-    if (kind === 'schema1' || value.schemaVersion === 1) {
+    if (kind === 'schema1' || value.schemaVersion === 1)
       return this.#invalid('/schemaVersion', msg('images.field-schema-1'));
-    }
-    if (kind === undefined) {
-      return this.#invalid(
-        '/mediaType',
-        msg('images.field-unsupported-media-type', { mediaType: mediaType.slice(0, MEDIA_TYPE_LENGTH_MAX) }),
-      );
-    }
-    return value.schemaVersion === 2 ? mediaType : this.#invalid('/schemaVersion', msg('images.field-schema-version'));
+    if (kind === undefined)
+      return this.#invalid('/mediaType', msg('images.field-unsupported-media-type', { mediaType: cut(mediaType) }));
+    if (value.schemaVersion !== 2) return this.#invalid('/schemaVersion', msg('images.field-schema-version'));
+    return mediaType;
   }
 
+  /** Takes the media type from the manifest or the Content-Type. If neither has one, infers it from the fields. */
+  #declaredType(value: Json, sentType: string | undefined): string | undefined {
+    const sent = specificTypeOf(sentType);
+    const own = value.mediaType;
+    if (!isSet(own)) return sent ?? inferredTypeOf(value);
+    if (typeof own !== 'string') return this.#invalid('/mediaType', msg('images.field-not-string'));
+    if (sent !== undefined && own !== sent)
+      return this.#invalid('/mediaType', msg('images.field-media-type-mismatch', { mediaType: cut(own), sent }));
+    return own;
+  }
+
+  #image(value: Json, mediaType: string): Contents | undefined {
+    if (isSet(value.manifests)) return this.#invalid('/manifests', msg('images.field-not-allowed', { mediaType }));
+    const config = this.#descriptor(value.config, '/config');
+    const layers = this.#list(value.layers, '/layers', limits.layersPerManifest, (item, at) => this.#layer(item, at));
+    return { ...(config && { config }), layers, manifests: [] };
+  }
+
+  /** BuildKit caches list blobs in an index instead of manifests: their layers and a cache config. Those count as its layers. */
+  #index(value: Json, mediaType: string): Contents | undefined {
+    if (isSet(value.layers) || isSet(value.config))
+      return this.#invalid('/layers', msg('images.field-not-allowed', { mediaType }));
+    const { manifestsPerIndex: maxManifests, layersPerManifest: maxBlobs } = limits;
+    const entries = this.#list(value.manifests, '/manifests', maxManifests + maxBlobs, (item, at) =>
+      this.#platformDescriptor(item, at),
+    );
+    const manifests = entries.filter((entry) => kindOfManifest(entry.mediaType) !== undefined);
+    const blobs = entries.filter((entry) => kindOfManifest(entry.mediaType) === undefined);
+    if (manifests.length > maxManifests || blobs.length > maxBlobs)
+      this.#invalid('/manifests', msg('images.field-index-too-large', { maxManifests, maxBlobs }));
+    return { layers: blobs, manifests };
+  }
+
+  /** Returns the valid items of an optional list. */
   #list<T>(value: unknown, pointer: string, max: number, read: (item: unknown, at: string) => T | undefined): T[] {
-    // Go clients encode an empty list as null.
     if (!isSet(value)) return [];
     if (!Array.isArray(value)) return this.#invalid(pointer, msg('images.field-not-array')) ?? [];
     if (value.length > max)
@@ -142,23 +140,7 @@ class Reader {
     return value.flatMap((item: unknown, index) => read(item, `${pointer}/${index}`) ?? []);
   }
 
-  /** Reads the entries of an index. BuildKit caches list blobs there instead of manifests: their layers and a cache config. */
-  #listed(value: unknown, pointer: string): { manifests: PlatformDescriptor[]; blobs: Descriptor[] } {
-    const { manifestsPerIndex, layersPerManifest } = limits;
-    const all = this.#list(value, pointer, manifestsPerIndex + layersPerManifest, (item, at) =>
-      this.#platformDescriptor(item, at),
-    );
-    const manifests = all.filter(({ mediaType }) => kindOfManifest(mediaType) !== undefined);
-    const blobs = all.filter(({ mediaType }) => kindOfManifest(mediaType) === undefined);
-    if (manifests.length > manifestsPerIndex || blobs.length > layersPerManifest) {
-      this.#invalid(
-        pointer,
-        msg('images.field-index-too-large', { maxManifests: manifestsPerIndex, maxBlobs: layersPerManifest }),
-      );
-    }
-    return { manifests, blobs };
-  }
-
+  /** Returns a layer that the registry must have. An optional one goes to `optionalLayers` instead. */
   #layer(value: unknown, pointer: string): Descriptor | undefined {
     const layer = this.#descriptor(value, pointer);
     const urls = isMapping(value) && Array.isArray(value.urls) ? value.urls : [];
@@ -181,7 +163,7 @@ class Reader {
     if (typeof digest !== 'string' || !isDigest(digest)) {
       return this.#invalid(`${pointer}/digest`, msg('images.field-not-digest'));
     }
-    if (typeof size !== 'number' || !Number.isSafeInteger(size) || size < 0 || size > limits.blobBytes) {
+    if (!isBlobSize(size)) {
       return this.#invalid(`${pointer}/size`, msg('images.field-size-range', { max: limits.blobBytes }));
     }
     if (!isMediaType(mediaType)) return this.#invalid(`${pointer}/mediaType`, msg('images.field-not-media-type'));
@@ -196,6 +178,7 @@ class Reader {
     return isMediaType(value) ? value : this.#invalid('/artifactType', msg('images.field-not-media-type'));
   }
 
+  /** Records an error. It returns undefined, so that a reader of a field can return its result. */
   #invalid(pointer: string, detail: Message): undefined {
     if (this.fieldErrors.length < ERRORS_MAX) this.fieldErrors.push({ pointer, detail });
   }
@@ -205,43 +188,30 @@ class Reader {
 const isMediaType = (value: unknown): value is string =>
   typeof value === 'string' && value.length <= MEDIA_TYPE_LENGTH_MAX && /^[\x21-\x7e]+$/.test(value);
 
+const isBlobSize = (value: unknown): value is number =>
+  typeof value === 'number' && Number.isSafeInteger(value) && value >= 0 && value <= limits.blobBytes;
+
+/** Shortens an untrusted media type for an error message. */
+const cut = (mediaType: string): string => mediaType.slice(0, MEDIA_TYPE_LENGTH_MAX);
+
 const isSet = (value: unknown): boolean => value !== undefined && value !== null;
 
+const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
+
 /** Strips the parameters from a Content-Type. Returns undefined for an empty or generic type. */
-function bare(sentType: string | undefined): string | undefined {
+function specificTypeOf(sentType: string | undefined): string | undefined {
   const type = (sentType ?? '').split(';')[0]?.trim() ?? '';
   return type === '' || type === 'application/json' || type === 'application/octet-stream' ? undefined : type;
 }
 
-const guessed = (value: Json): string =>
+const inferredTypeOf = (value: Json): string =>
   isSet(value.manifests) ? 'application/vnd.oci.image.index.v1+json' : 'application/vnd.oci.image.manifest.v1+json';
 
 /** Formats a platform, such as `linux/arm/v7`. Returns undefined for `unknown/unknown`, which builders use for attestations. */
 export function platformText(value: unknown): string | undefined {
   if (!isMapping(value)) return undefined;
   const { os, architecture, variant } = value;
-  const isNamed = typeof os === 'string' && typeof architecture === 'string' && os !== 'unknown';
-  if (!isNamed || os === '' || architecture === '') return undefined;
-  const text = [os, architecture, ...(typeof variant === 'string' && variant !== '' ? [variant] : [])].join('/');
+  if (!isText(os) || !isText(architecture) || os === 'unknown') return undefined;
+  const text = [os, architecture, variant].filter(isText).join('/');
   return text.length <= PLATFORM_LENGTH_MAX ? text : undefined;
-}
-
-/** Returns all annotations of a parsed manifest. Values that are not strings are not annotations. */
-export function annotationsOf(manifest: unknown): Record<string, string> {
-  const entries = isMapping(manifest) && isMapping(manifest.annotations) ? Object.entries(manifest.annotations) : [];
-  return Object.fromEntries(entries.filter((entry): entry is [string, string] => typeof entry[1] === 'string'));
-}
-
-/** Returns the first annotations that fit within the limits. */
-function limitAnnotations(value: Record<string, string>): Record<string, string> | undefined {
-  const kept: [string, string][] = [];
-  let remaining = ANNOTATIONS_LENGTH_MAX;
-  for (const [key, text] of Object.entries(value)) {
-    if (kept.length >= ANNOTATIONS_MAX) break;
-    if (key.length > ANNOTATION_KEY_LENGTH_MAX || text.length > ANNOTATION_LENGTH_MAX) continue;
-    if (key.length + text.length > remaining) continue;
-    remaining -= key.length + text.length;
-    kept.push([key, text]);
-  }
-  return kept.length === 0 ? undefined : Object.fromEntries(kept);
 }

@@ -2,7 +2,7 @@ import type { Digest } from '../../../../protocol/digest.ts';
 import { upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
-import { annotationsOf } from '../core/manifest-facts.ts';
+import { annotationsOf } from '../core/annotations.ts';
 import type { Referrer } from '../registry-backend.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { linkTo } from './pages.ts';

@@ -5,7 +5,7 @@ import { isDnsName } from '../../../../protocol/traffic/route-syntax.ts';
 import { readSetting } from '../../../foundation/catalog/core/resource-records.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
-import { refuseIngress } from '../../ingress/core/route-decisions.ts';
+import { refuseIngress } from '../../ingress/core/refuse-ingress.ts';
 import { nameOf, type RouteTable, readRouteTable } from '../../ingress/core/route-table.ts';
 import { ingressSettingsRecord } from '../../ingress/records.ts';
 import { isWithin, readDnsZones } from './zones.ts';

@@ -1,7 +1,6 @@
-import { parseConstraint } from '../../../../protocol/foundation/constraints.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { IngressSettings, IngressValues } from '../../../../protocol/schemas/traffic/ingress.ts';
 import {
   type RoutePlanRequest,
   type RouteRecord,
@@ -9,8 +8,7 @@ import {
   routeLimits,
 } from '../../../../protocol/schemas/traffic/route.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
-import { isAddressRange } from '../../../../protocol/traffic/address-range.ts';
-import { formatRoute, isDnsName } from '../../../../protocol/traffic/route-syntax.ts';
+import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import {
   type CatalogView,
@@ -35,7 +33,6 @@ import {
   conflictOf,
   describeConflict,
   hostPortOf,
-  ingressSettingsOf,
   isHolderHidden,
   nameOf,
   proxyProtocolPortsOf,
@@ -43,7 +40,16 @@ import {
   readRouteTable,
   settle,
 } from './route-table.ts';
-import { normalizeAddress, validateRoute, whyReserved } from './route-validation.ts';
+import { normalizeAddress, validateRoute } from './route-validation.ts';
+
+/*
+ * Decides the commands that add, change and delete routes. A plan uses the same decision, so it finds the same errors.
+ *
+ * - The id of a route follows from its app and its address, so adding it again changes the existing one. Omitted options keep their value.
+ * - A route without a name or a port gets one assigned.
+ * - An address belongs to one route. A new route is also refused if its port is in use on a host, or by the ingress itself.
+ * - The first check that fails decides the error.
+ */
 
 /** Maps a port such as `tcp/5432` to the name of a host on which it is in use. */
 export type UsedPorts = Readonly<Record<string, string>>;
@@ -55,138 +61,11 @@ interface Target extends Pick<RouteRecord, 'stack' | 'app' | 'appUid'> {
   readonly usedPorts: UsedPorts;
 }
 
-function identityOf(target: Pick<RouteRecord, 'stack' | 'app'>, request: RouteRequest): string {
-  const { protocol, host, path, port, targetPort } = normalizeAddress(request);
-  const address = host === undefined ? (port === undefined ? { targetPort } : { port }) : { host, path };
-  return JSON.stringify([appKeyOf(target), protocol, address]);
+/** The catalog, and its routes. In a plan, the table also has the routes that are planned so far. */
+interface Routing {
+  readonly view: CatalogView;
+  readonly table: RouteTable;
 }
-
-/** Derives the id from the app and the address, so that adding a route again finds the existing one. */
-export const routeIdOf = (
-  view: CatalogView,
-  { stack, app }: Pick<RouteRecord, 'stack' | 'app'>,
-  request: RouteRequest,
-): string => hashHex(identityOf({ stack: stackIdOf(view, stack), app }, request)).slice(0, 12);
-
-/** A TLS route would take the HTTPS requests of other apps' routes for its name, and avoid their policies. */
-function refuseSharedTlsName(
-  view: CatalogView,
-  route: RouteRecord,
-  { served, settings }: RouteTable,
-): Refused | undefined {
-  const name = nameOf(route, settings.domain);
-  const other = served.find(
-    (each) =>
-      [route, each].some(({ protocol }) => protocol === 'tls') &&
-      each.protocol !== route.protocol &&
-      appKeyOf(each) !== appKeyOf(route) &&
-      nameOf(each, settings.domain) === name,
-  );
-  if (other === undefined || name === undefined) return undefined;
-  if (isHolderHidden(view, { route, holder: other }))
-    return refuseField('conflict', '/host', msg('teams.address-taken', { address: name }));
-  const params = { name, route: formatRoute(other), app: appKeyOf(other), id: other.id };
-  return refuseField('conflict', '/host', msg('ingress.tls-name-shared', params));
-}
-
-/**
- * Lists the routes of a stack in the bin whose address another stack has taken since. One that has lost only the role of the default
- * route is `left` without it. Assigned ports and subdomains do not count, because those are assigned again.
- */
-export function takenRoutesOf(view: CatalogView, stack: string) {
-  if (liveRoutes(view, stack).length === 0) return [];
-  const table = readRouteTable(view);
-  return table.all.flatMap((route) => {
-    if (route.stack !== stack) return [];
-    const conflict = conflictOf(assignAddress(route, table) ?? route, table);
-    const isLost = (conflict && conflict.field !== 'default') || refuseSharedTlsName(view, route, table);
-    if (isLost) return { route, text: formatRoute(route), left: undefined };
-    return conflict ? { route, text: conflict.what, left: { ...route, default: false } } : [];
-  });
-}
-
-function decideRoute(
-  request: RouteRequest,
-  { stack, app, appUid, hasNetwork, hasRole, usedPorts }: Target,
-  { view, table }: { readonly view: CatalogView; readonly table: RouteTable },
-  context: Context,
-): { readonly ok: true; readonly route: RouteRecord } | Refused {
-  const invalid = validateRoute(request);
-  if (invalid !== undefined) return invalid;
-  const appKey = appKeyOf({ stack, app });
-  if (!hasNetwork) return refuseField('conflict', '/app', msg('ingress.app-without-network', { app: appKey }));
-  const fallback = request.options?.fallback;
-  if (fallback && 'app' in fallback && fallback.app !== app && readApp(view, stack, fallback.app) === undefined)
-    return refuseField(
-      'not-found',
-      '/options/fallback',
-      msg('ingress.fallback-not-found', { stack, app: fallback.app }),
-    );
-
-  const id = routeIdOf(view, { stack, app }, request);
-  // Ids are short enough to collide on purpose, and a route with a known id skips the checks of domains and conflicts.
-  if (table.all.some((other) => other.id === id && identityOf(other, other) !== identityOf({ stack, app }, request)))
-    return refuse('conflict', msg('teams.address-taken', { address: id }));
-  const siblings = table.all.filter((route) => appKeyOf(route) === appKey);
-  const before = siblings.find((route) => route.id === id);
-  if (before === undefined && (table.all.length >= routeLimits.routes || siblings.length >= routeLimits.routesPerApp))
-    return refuse(
-      'quota-exceeded',
-      msg('ingress.too-many-routes', { max: routeLimits.routes, perApp: routeLimits.routesPerApp }),
-    );
-  if (request.role && request.role !== before?.role && !hasRole(request.role))
-    return refuseField('not-found', '/role', msg('roles.undeclared', { app: appKey, role: request.role }));
-  const { role: oldRole, ...kept } = before ?? {};
-  const role = request.role === undefined ? oldRole : request.role;
-  const address = normalizeAddress(request);
-  const previewOf = previewParentOf(view, stack);
-  const wanted: RouteRecord = {
-    id,
-    stack,
-    app,
-    appUid,
-    createdAt: timestamp(context),
-    ...kept,
-    ...address,
-    ...(role && { role }),
-    ...(previewOf && { previewOf }),
-    ...(forkOf(view, stack) && { isOfFork: true }),
-    ...(request.default === undefined ? {} : { default: request.default }),
-    ...(request.proxyProtocol === undefined ? {} : { proxyProtocol: request.proxyProtocol }),
-    ...(address.protocol === 'http' ? { options: mergeOptions(before?.options, request.options ?? {}) } : {}),
-  };
-  const refused =
-    validatePolicies(wanted, request.options?.policies ?? [], view) ?? refuseSharedTlsName(view, wanted, table);
-  if (refused !== undefined) return refused;
-  const route = assignAddress(wanted, table, (port) => port in usedPorts);
-  if (route === undefined)
-    return refuse(
-      'quota-exceeded',
-      msg('ingress.no-free-port', { first: routeLimits.firstPort, last: routeLimits.lastPort }),
-    );
-  const conflict = conflictOf(route, table);
-  if (conflict !== undefined) return refuseField('conflict', `/${conflict.field}`, describeConflict(view, conflict));
-  const port = before === undefined ? hostPortOf(route) : undefined;
-  if (port !== undefined && proxyProtocolPortsOf(table.settings).includes(port))
-    return refuseField('conflict', '/port', msg('ingress.proxy-port-taken', { port }));
-  const host = port && usedPorts[port];
-  if (port !== undefined && host !== undefined)
-    return refuseField('conflict', '/port', msg('ingress.port-used', { port, host }));
-  return { ok: true, route };
-}
-
-/** Checks the deployed versions, or else the latest one. A version that has not reached this member counts as having a network. */
-export function hasNetwork(view: CatalogView, { stack, name, deployments, latestVersion }: App): boolean {
-  const numbers = deployments.length === 0 ? [latestVersion] : deployments.map(({ version }) => version);
-  return numbers.some((number) => view.get(versionRecords.key(stack, name, number))?.spec.networkMode !== 'none');
-}
-
-/** Checks the deployed versions and the latest one. A version that has not reached this member counts as having the role. */
-const declaresRole = (view: CatalogView, { stack, name, deployments, latestVersion }: App, role: string): boolean =>
-  [latestVersion, ...deployments.map(({ version }) => version)].some((number) => {
-    const version = view.get(versionRecords.key(stack, name, number));
-    return version === undefined || version.spec.roles?.some((each) => each.name === role);
-  });
 
 /** Adds a route, or updates the app's route with the same address. Omitted options keep their value. */
 export function putRoute(command: CommandOf<'route.put'>, view: CatalogView, context: Context): Verdict {
@@ -201,6 +80,13 @@ export function putRoute(command: CommandOf<'route.put'>, view: CatalogView, con
   return { ok: true, writes: [{ key, value: decided.route }], body: decided.route, primaryKey: key };
 }
 
+export function deleteRoute({ stack, app, route }: CommandOf<'route.delete'>, view: CatalogView): Verdict {
+  const key = routeRecords.key(stack, app, route);
+  if (view.get(key) === undefined)
+    return refuse('not-found', msg('ingress.route-not-found', { route, app: appKeyOf({ stack, app }) }));
+  return { ok: true, writes: [{ key, value: undefined }], body: {}, primaryKey: key };
+}
+
 /** Decides several routes as `putRoute` would after a deploy, without writing them. The app need not exist yet. */
 export function planRoutes(
   { stack, app, routes, spec, usedPorts }: RoutePlanRequest & Pick<Target, 'stack' | 'app' | 'usedPorts'>,
@@ -208,17 +94,7 @@ export function planRoutes(
   context: Context,
 ): { readonly ok: true; readonly routes: readonly RouteRecord[] } | Refused {
   const existing = readApp(view, stack, app);
-  const target = {
-    stack,
-    app,
-    appUid: existing?.uid ?? '',
-    usedPorts,
-    hasNetwork: spec === undefined ? existing === undefined || hasNetwork(view, existing) : spec.networkMode !== 'none',
-    hasRole: (role: string) =>
-      spec === undefined
-        ? existing === undefined || declaresRole(view, existing, role)
-        : spec.roles?.some(({ name }) => name === role) === true,
-  };
+  const target = { stack, app, appUid: existing?.uid ?? '', usedPorts, ...plannedFeaturesOf(view, existing, spec) };
   const published = new Set(spec?.ports?.map(({ protocol = 'tcp', host }) => `${protocol}/${host}`));
   const planned: RouteRecord[] = [];
   let table = readRouteTable(view);
@@ -241,50 +117,191 @@ export function planRoutes(
   return { ok: true, routes: planned };
 }
 
-export function deleteRoute({ stack, app, route }: CommandOf<'route.delete'>, view: CatalogView): Verdict {
-  const key = routeRecords.key(stack, app, route);
-  if (view.get(key) === undefined)
-    return refuse('not-found', msg('ingress.route-not-found', { route, app: appKeyOf({ stack, app }) }));
-  return { ok: true, writes: [{ key, value: undefined }], body: {}, primaryKey: key };
-}
-
-function validateProxies({ trustedProxies = [], proxyProtocolPorts = {} }: IngressSettings, table: RouteTable) {
-  const text = trustedProxies.find((range) => !isAddressRange(range));
-  if (text !== undefined)
-    return refuseField('invalid-request', '/trustedProxies', msg('policies.range-invalid', { text }));
-  for (const [scheme, port] of Object.entries(proxyProtocolPorts)) {
-    const isTaken = table.holders.has(`tcp/${port}`) || proxyProtocolPorts.http === proxyProtocolPorts.https;
-    const reason =
-      whyReserved(port) ??
-      (isTaken ? msg('ingress.proxy-port-taken', { port }) : undefined) ??
-      (trustedProxies.length === 0 ? msg('ingress.proxy-ports-need-trust') : undefined);
-    const pointer = scheme === 'http' ? '/proxyProtocolHttpPort' : '/proxyProtocolHttpsPort';
-    if (reason !== undefined) return refuseField('invalid-request', pointer, reason);
+/** A spec that is about to be deployed decides what the app has. Without one the app does, and a missing app is not held against a route. */
+function plannedFeaturesOf(
+  view: CatalogView,
+  app: App | undefined,
+  spec: RoutePlanRequest['spec'],
+): Pick<Target, 'hasNetwork' | 'hasRole'> {
+  if (spec !== undefined) {
+    const { networkMode, roles = [] } = spec;
+    return { hasNetwork: networkMode !== 'none', hasRole: (role) => roles.some(({ name }) => name === role) };
   }
-  return undefined;
+  if (app === undefined) return { hasNetwork: true, hasRole: () => true };
+  return { hasNetwork: hasNetwork(view, app), hasRole: (role) => declaresRole(view, app, role) };
 }
 
-/** Refuses a selector with a rule that cannot be parsed. */
-export function refuseSelector(rules: readonly string[] = []): Refused | undefined {
-  const rule = rules.find((each) => parseConstraint(each) === undefined);
-  return rule === undefined
-    ? undefined
-    : refuseField('invalid-request', '/selector', msg('ingress.selector-invalid', { rule }));
-}
-
-/** Checks new values of the ingress. A domain is refused if it would give two routes the same name. */
-export function refuseIngress(values: IngressValues | undefined, view: CatalogView): Refused | undefined {
-  const table = readRouteTable(view);
-  const settings = ingressSettingsOf(values);
-  const { domain } = settings;
-  if (domain !== undefined && !isDnsName(domain))
-    return refuseField('invalid-request', '/domain', msg('ingress.domain-invalid', { domain }));
-  const invalid = refuseSelector(values?.selector) ?? validateProxies(settings, table);
+/** Returns the record that a request asks for, with its assigned address, or why it is refused. */
+function decideRoute(
+  request: RouteRequest,
+  target: Target,
+  { view, table }: Routing,
+  context: Context,
+): { readonly ok: true; readonly route: RouteRecord } | Refused {
+  const invalid = validateRoute(request) ?? refuseApp(request, target, view);
   if (invalid !== undefined) return invalid;
-  const conflict = [...settle(table.all, settings, table.binned).conflicts.values()].find(
-    ({ route }) => !table.conflicts.has(route.id),
+
+  const id = routeIdOf(view, target, request);
+  const before = table.all.find((route) => route.id === id && appKeyOf(route) === appKeyOf(target));
+  const isNew = before === undefined;
+  const impossible =
+    refuseIdCollision(id, request, target, table) ??
+    (isNew ? refuseOverLimit(target, table) : undefined) ??
+    refuseUndeclaredRole(request, target, before);
+  if (impossible !== undefined) return impossible;
+
+  const wanted = recordOf(request, { ...target, id, createdAt: timestamp(context) }, before, view);
+  const refused =
+    validatePolicies(wanted, request.options?.policies ?? [], view) ?? refuseSharedTlsName(view, wanted, table);
+  if (refused !== undefined) return refused;
+
+  const route = assignAddress(wanted, table, (port) => port in target.usedPorts);
+  if (route === undefined) {
+    const range = { first: routeLimits.firstPort, last: routeLimits.lastPort };
+    return refuse('quota-exceeded', msg('ingress.no-free-port', range));
+  }
+  const conflict = conflictOf(route, table);
+  if (conflict !== undefined) return refuseField('conflict', `/${conflict.field}`, describeConflict(view, conflict));
+  // An existing route uses its port itself.
+  const portInUse = isNew ? refuseUsedPort(route, table, target.usedPorts) : undefined;
+  return portInUse ?? { ok: true, route };
+}
+
+/** Refuses an app that no request can reach, and a fallback to an app that does not exist. */
+function refuseApp(request: RouteRequest, target: Target, view: CatalogView): Refused | undefined {
+  const { stack, app } = target;
+  if (!target.hasNetwork)
+    return refuseField('conflict', '/app', msg('ingress.app-without-network', { app: appKeyOf(target) }));
+  const fallback = request.options?.fallback;
+  if (!fallback || !('app' in fallback)) return undefined;
+  // In a plan, the route's own app may not exist yet.
+  if (fallback.app === app || readApp(view, stack, fallback.app) !== undefined) return undefined;
+  return refuseField('not-found', '/options/fallback', msg('ingress.fallback-not-found', { stack, app: fallback.app }));
+}
+
+/** Ids are short enough to collide on purpose, and a route with a known id skips the checks of domains and conflicts. */
+function refuseIdCollision(id: string, request: RouteRequest, target: Target, table: RouteTable): Refused | undefined {
+  const isTaken = table.all.some(
+    (other) => other.id === id && identityOf(other, other) !== identityOf(target, request),
   );
-  if (conflict === undefined) return undefined;
-  const params = { name: conflict.what, ids: [conflict.holder.id, conflict.route.id] };
-  return refuseField('conflict', '/domain', msg('ingress.domain-conflict', params));
+  return isTaken ? refuse('conflict', msg('teams.address-taken', { address: id })) : undefined;
+}
+
+function refuseOverLimit(target: Target, { all }: RouteTable): Refused | undefined {
+  const { routes: max, routesPerApp: perApp } = routeLimits;
+  const ofApp = all.filter((route) => appKeyOf(route) === appKeyOf(target));
+  if (all.length < max && ofApp.length < perApp) return undefined;
+  return refuse('quota-exceeded', msg('ingress.too-many-routes', { max, perApp }));
+}
+
+/** A route may keep a role that its app no longer declares, so that its other options can still be changed. */
+function refuseUndeclaredRole(
+  { role }: RouteRequest,
+  target: Target,
+  before: RouteRecord | undefined,
+): Refused | undefined {
+  if (!role || role === before?.role || target.hasRole(role)) return undefined;
+  return refuseField('not-found', '/role', msg('roles.undeclared', { app: appKeyOf(target), role }));
+}
+
+/** Applies a request to the route that exists `before`, or else to a new one with the `initial` fields. A `role` of null removes it. */
+function recordOf(
+  request: RouteRequest,
+  initial: Pick<RouteRecord, 'id' | 'stack' | 'app' | 'appUid' | 'createdAt'>,
+  before: RouteRecord | undefined,
+  view: CatalogView,
+): RouteRecord {
+  const { id, stack, app, appUid, createdAt } = initial;
+  const { role: oldRole, ...kept } = before ?? {};
+  const role = request.role === undefined ? oldRole : request.role;
+  const address = normalizeAddress(request);
+  const previewOf = previewParentOf(view, stack);
+  return {
+    id,
+    stack,
+    app,
+    appUid,
+    createdAt,
+    ...kept,
+    ...address,
+    ...(role && { role }),
+    ...(previewOf && { previewOf }),
+    ...(forkOf(view, stack) && { isOfFork: true }),
+    ...withoutUndefined({ default: request.default, proxyProtocol: request.proxyProtocol }),
+    ...(address.protocol === 'http' && { options: mergeOptions(before?.options, request.options ?? {}) }),
+  };
+}
+
+/** A TLS route would take the HTTPS requests of other apps' routes for its name, and avoid their policies. */
+function refuseSharedTlsName(
+  view: CatalogView,
+  route: RouteRecord,
+  { served, settings }: RouteTable,
+): Refused | undefined {
+  const name = nameOf(route, settings.domain);
+  const other = served.find(
+    (each) =>
+      [route, each].some(({ protocol }) => protocol === 'tls') &&
+      each.protocol !== route.protocol &&
+      appKeyOf(each) !== appKeyOf(route) &&
+      nameOf(each, settings.domain) === name,
+  );
+  if (other === undefined || name === undefined) return undefined;
+  if (isHolderHidden(view, { route, holder: other }))
+    return refuseField('conflict', '/host', msg('teams.address-taken', { address: name }));
+  const params = { name, route: formatRoute(other), app: appKeyOf(other), id: other.id };
+  return refuseField('conflict', '/host', msg('ingress.tls-name-shared', params));
+}
+
+function refuseUsedPort(route: RouteRecord, { settings }: RouteTable, usedPorts: UsedPorts): Refused | undefined {
+  const port = hostPortOf(route);
+  if (port === undefined) return undefined;
+  if (proxyProtocolPortsOf(settings).includes(port))
+    return refuseField('conflict', '/port', msg('ingress.proxy-port-taken', { port }));
+  const host = usedPorts[port];
+  return host === undefined ? undefined : refuseField('conflict', '/port', msg('ingress.port-used', { port, host }));
+}
+
+/** Derives the id from the app and the address, so that adding a route again finds the existing one. */
+export const routeIdOf = (
+  view: CatalogView,
+  { stack, app }: Pick<RouteRecord, 'stack' | 'app'>,
+  request: RouteRequest,
+): string => hashHex(identityOf({ stack: stackIdOf(view, stack), app }, request)).slice(0, 12);
+
+function identityOf(target: Pick<RouteRecord, 'stack' | 'app'>, request: RouteRequest): string {
+  const { protocol, host, path, port, targetPort } = normalizeAddress(request);
+  const identify = (address: object) => JSON.stringify([appKeyOf(target), protocol, address]);
+  if (host !== undefined) return identify({ host, path });
+  // An assigned address is not known yet, so such a route is identified by the container's port.
+  return identify(port === undefined ? { targetPort } : { port });
+}
+
+/** Checks the deployed versions, or else the latest one. A version that has not reached this member counts as having a network. */
+export function hasNetwork(view: CatalogView, { stack, name, deployments, latestVersion }: App): boolean {
+  const numbers = deployments.length === 0 ? [latestVersion] : deployments.map(({ version }) => version);
+  return numbers.some((number) => view.get(versionRecords.key(stack, name, number))?.spec.networkMode !== 'none');
+}
+
+/** Checks the deployed versions and the latest one. A version that has not reached this member counts as having the role. */
+const declaresRole = (view: CatalogView, { stack, name, deployments, latestVersion }: App, role: string): boolean =>
+  [latestVersion, ...deployments.map(({ version }) => version)].some((number) => {
+    const version = view.get(versionRecords.key(stack, name, number));
+    return version === undefined || version.spec.roles?.some((each) => each.name === role);
+  });
+
+/**
+ * Lists the routes of a stack in the bin whose address another stack has taken since. One that has lost only the role of the default
+ * route is `left` without it. Assigned ports and subdomains do not count, because those are assigned again.
+ */
+export function takenRoutesOf(view: CatalogView, stack: string) {
+  if (liveRoutes(view, stack).length === 0) return [];
+  const table = readRouteTable(view);
+  return table.all.flatMap((route) => {
+    if (route.stack !== stack) return [];
+    const conflict = conflictOf(assignAddress(route, table) ?? route, table);
+    const isLost = (conflict && conflict.field !== 'default') || refuseSharedTlsName(view, route, table);
+    if (isLost) return { route, text: formatRoute(route), left: undefined };
+    return conflict ? { route, text: conflict.what, left: { ...route, default: false } } : [];
+  });
 }

@@ -1,9 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import {
-  artifactTypeOf,
-  readManifestFacts,
-  revisionOfConfig,
-} from '../../../../agent/images/registry/core/manifest-facts.ts';
+import { revisionOfConfig } from '../../../../agent/images/registry/core/annotations.ts';
+import { artifactTypeOf, readManifestFacts } from '../../../../agent/images/registry/core/manifest-facts.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
 import { digestOf } from './fixtures.ts';
 

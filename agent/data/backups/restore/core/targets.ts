@@ -34,6 +34,10 @@ export const distinctApps = (apps: readonly AppId[]): AppId[] => [
 export const usersOf = (view: CatalogView, volumes: readonly Pick<RestoreTarget, 'stack' | 'volume'>[]): App[] =>
   volumes.flatMap(({ stack, volume }) => usesOfAll(view, stack, [volume])).map(({ app }) => app);
 
+/** Checks whether a target has data today, which the restore would replace. */
+export const hasData = (view: CatalogView, { stack, volume }: RestoreTarget): boolean =>
+  currentCopy(view, stack, volume) !== undefined;
+
 /** Returns the copy that a target will get, for a draft of the catalog. */
 export const draftCopyOf = (view: CatalogView, { stack, volume, hostId }: RestoreTarget): CopyFacts => ({
   stack,

@@ -27,7 +27,8 @@ import { forkOf, previewParentOf } from '../../../../workloads/apps/core/stacks.
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { networkRecords } from '../../../network/records.ts';
 import { isProtectedPort } from '../../core/bypasses.ts';
-import { hasNetwork, refuseSelector } from '../../core/route-decisions.ts';
+import { refuseSelector } from '../../core/refuse-ingress.ts';
+import { hasNetwork } from '../../core/route-decisions.ts';
 import { readRouteTable } from '../../core/route-table.ts';
 import { floatingRangeRecord, floatingRecords, type Owner } from '../records.ts';
 import { addressesOfRange, parseRange, whyOverlapping } from './range.ts';
