@@ -99,6 +99,11 @@ export function createDatabasesApi(deps: DatabasesDeps): DatabasesApi {
   return { databases };
 }
 
+function statusOf(hasApp: boolean, hasOperation: boolean): Database['status'] {
+  if (hasOperation) return 'busy';
+  return hasApp ? 'active' : 'removed';
+}
+
 function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
   const { records } = deps;
   const { stack, name, engine } = record;
@@ -111,7 +116,7 @@ function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
     image: record.ha || !spec || !fitsContents(spec, record.volume, record) ? record.image : spec.image,
     oldCopies: listOldCopies(records, stack, record.volume),
     health: app === undefined ? 'stopped' : deps.platform.appHealth(app).health,
-    status: operationId ? 'busy' : app?.state === 'active' ? 'active' : 'removed',
+    status: statusOf(app?.state === 'active', operationId !== undefined),
     host: databaseHostOf(record),
     ...(record.ha && { readHost: databaseHostOf(record, true) }),
     port: databaseEngines[engine].port,

@@ -34,6 +34,11 @@ interface Schedule {
   readonly failures: number;
 }
 
+function nextReadMs(last: Schedule | undefined, inputs: string): number {
+  if (last === undefined) return 0;
+  return last.inputs === inputs ? last.nextMs : last.earliestMs;
+}
+
 async function observe(
   { forges, records }: PreviewsDeps,
   { stack, branch, repository }: { stack: string; branch: string; repository: ForgeRepository },
@@ -107,8 +112,7 @@ export function watchPullRequests(deps: PreviewsDeps, connections: ForgeConnecti
       if (isStackStopped(records, stack)) return { requeueAfterMs: STOPPED_CHECK_MS };
       if (!deps.mayAct()) return { requeueAfterMs: WAIT_MS };
       const inputs = [refreshes, branch, gitStack.updatedAt, connections.settingsOf(gitStack)].join();
-      const last = schedules.get(stack);
-      const dueMs = last === undefined ? 0 : last.inputs === inputs ? last.nextMs : last.earliestMs;
+      const dueMs = nextReadMs(schedules.get(stack), inputs);
       const leftMs = Math.max(dueMs, connections.pausedUntilMs(gitStack)) - clock.monotonicMs();
       if (leftMs > 0) return { requeueAfterMs: leftMs };
       schedules.set(stack, await read(gitStack, branch, inputs, signal));

@@ -59,24 +59,28 @@ export function hostOf(
       | HostId
       | undefined);
   if (hostId === undefined) return undefined;
-  const host = view.host(hostId);
-  const { drain, drainedAt, reboot } = intentOf(records, hostId);
-  const isReady = host?.record?.engine.state === 'ready';
-  const state = view.isEvicted(hostId)
-    ? 'removed'
-    : !host || isDown(host.status)
-      ? 'down'
-      : isReady
-        ? 'ready'
-        : 'starting';
+  const intent = intentOf(records, hostId);
+  const state = stateOf(deps, hostId);
   return {
     hostId,
     state,
     downMs: state === 'down' ? view.effectiveStatusOf(hostId).hostLostMs : 0,
-    drain: drain ? 'running' : drainedAt ? 'finished' : 'none',
-    isRebooting: reboot !== undefined,
+    drain: drainOf(intent),
+    isRebooting: intent.reboot !== undefined,
     keptFor: kept.get(hostId),
   };
+}
+
+function stateOf({ view }: PoolDeps, hostId: HostId): MachineHost['state'] {
+  if (view.isEvicted(hostId)) return 'removed';
+  const host = view.host(hostId);
+  if (!host || isDown(host.status)) return 'down';
+  return host.record?.engine.state === 'ready' ? 'ready' : 'starting';
+}
+
+function drainOf({ drain, drainedAt }: ReturnType<typeof intentOf>): MachineHost['drain'] {
+  if (drain) return 'running';
+  return drainedAt ? 'finished' : 'none';
 }
 
 const appOf = ({ records }: PoolDeps, { stack, app }: ContainerState) => records.get(appRecords.key(stack, app));

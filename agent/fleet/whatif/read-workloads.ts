@@ -59,8 +59,9 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
   );
   const { finished, failed } = endedOf(deployment);
   const taken = new Set([...containers.map(({ replica }) => replica), ...finished, ...failed]);
-  const wanted = isGlobal ? 0 : isIdle ? 1 : deployment.replicas;
-  for (let number = 0; taken.size < wanted; number++) {
+  // An idle app gets one replica that stands for its next start. A global app has only those that run.
+  const wanted = isIdle ? 1 : deployment.replicas;
+  for (let number = 0; !isGlobal && taken.size < wanted; number++) {
     if (!taken.has(number)) replicas.push(replicaOf(number, { hostId: undefined, isReady: false, isPending: !isIdle }));
     taken.add(number);
   }

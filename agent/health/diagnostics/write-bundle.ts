@@ -46,9 +46,11 @@ async function* bundleFiles(deps: BundleDeps, signal: AbortSignal): AsyncGenerat
   const pace = createPacer(clock);
   const { values, unreadable } = await knownSecrets(deps, pace);
   const mask = createMask(values);
-  // A container's output can follow the first line of any message.
-  const clean = (key: string, value: unknown) =>
-    OMITTED.test(key) ? undefined : typeof value === 'string' ? mask(value.replace(/\n.*/s, '')) : value;
+  const clean = (key: string, value: unknown) => {
+    if (OMITTED.test(key)) return undefined;
+    // A container's output can follow the first line of any message.
+    return typeof value === 'string' ? mask(value.replace(/\n.*/s, '')) : value;
+  };
   const json = (name: string, value: unknown) => ({ name, text: `${JSON.stringify(value, clean, 2)}\n` });
   const hosts = platform.hosts();
   const lists = {

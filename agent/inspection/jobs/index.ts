@@ -46,7 +46,7 @@ export function createJobsModule(
   const api: JobsApi = {
     runs: ({ stack, app }) =>
       catalog
-        .list(runRecords.prefix(...(stack === undefined ? [] : app === undefined ? [stack] : [stack, app])))
+        .list(runPrefixOf(stack, app))
         .map(({ value }) => value)
         .filter((run) => app === undefined || run.app === app),
     runLogs: (run, options, signal) => logs.read(run, options, signal),
@@ -54,4 +54,10 @@ export function createJobsModule(
 
   const adds: Implementations<typeof jobsModule.adds> = { problemCheck: findFailedRuns };
   return { adds, api };
+}
+
+/** Returns the narrowest prefix of the keys of the wanted runs. */
+function runPrefixOf(stack: string | undefined, app: string | undefined) {
+  if (stack === undefined) return runRecords.prefix();
+  return app === undefined ? runRecords.prefix(stack) : runRecords.prefix(stack, app);
 }

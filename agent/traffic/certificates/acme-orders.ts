@@ -80,7 +80,7 @@ export class AcmeOrders {
     if (acme === undefined || account === undefined || !needsAcmeCertificate(inventory, name)) return this.forget(name);
     const hasDnsZones = inventory.dnsZones.length > 0;
     const target = hasDnsZones ? await this.#deps.dnsZones().locate(name) : undefined;
-    const dns = target === undefined ? 'none' : target.problems.length > 0 ? 'doubtful' : 'ready';
+    const dns = dnsReadinessOf(target);
     const challenges = challengesFor(inventory, name, dns);
     const isFailureCached = order !== undefined && steadyNowMs - sinceMs < CA_CACHE_MS;
     const isRepaired = hasDnsZones && !isFailureCached && this.#isRepaired(name, target, nowMs);
@@ -196,4 +196,10 @@ export class AcmeOrders {
       { key: orderRecords.key(order.name), value: order },
     ]);
   }
+}
+
+/** Says whether a DNS-01 challenge can be published in the DNS zone that was found for a name. */
+function dnsReadinessOf(target: { readonly problems: readonly unknown[] } | undefined): 'none' | 'doubtful' | 'ready' {
+  if (target === undefined) return 'none';
+  return target.problems.length > 0 ? 'doubtful' : 'ready';
 }

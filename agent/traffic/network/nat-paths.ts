@@ -163,7 +163,8 @@ export class NatPaths {
       path.phase === 'waiting' && path.untilMs > 0 ? Math.max(0, path.untilMs - clock.nowMs()) : [],
     );
     // Every round of probes also leads here.
-    return { requeueAfterMs: isTrying() ? HANDSHAKE_CHECK_MS : waitsMs.length ? Math.min(...waitsMs) : undefined };
+    if (isTrying()) return { requeueAfterMs: HANDSHAKE_CHECK_MS };
+    return { requeueAfterMs: waitsMs.length > 0 ? Math.min(...waitsMs) : undefined };
   }
 
   #stepDirect(own: SubnetRecord, peer: SubnetRecord): DirectPath {
@@ -252,7 +253,8 @@ export class NatPaths {
     const healthOf = (hostId: HostId): RelayHealth => {
       const count = this.#failures.get(hostId) ?? 0;
       if (blamed.has(hostId)) return 'drops';
-      return count >= DOWN_AFTER_PROBES ? 'fails' : count > 0 ? 'unsure' : 'responds';
+      if (count >= DOWN_AFTER_PROBES) return 'fails';
+      return count > 0 ? 'unsure' : 'responds';
     };
     const before = this.#relays.working;
     this.#relays = stepRelays(this.#relays, new Map(candidates.map((id) => [id, healthOf(id)])), clock.monotonicMs());

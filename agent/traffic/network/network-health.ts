@@ -79,7 +79,8 @@ export class NetworkHealth {
     if (signal.aborted) return;
     const { problem, warning } = controller.applied?.status ?? {};
     // A problem that lasts for one round only is a restart of a service.
-    const fault = controller.isFailing ? controller.problem : this.#hadProblem ? problem : undefined;
+    const lastingProblem = this.#hadProblem ? problem : undefined;
+    const fault = controller.isFailing ? controller.problem : lastingProblem;
     this.#hadProblem = problem !== undefined;
     // A worker that drops probes must not make another host report itself as cut off.
     const members = peers.filter((peer) => !view.isWorker(peer.hostId));

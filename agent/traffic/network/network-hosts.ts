@@ -102,7 +102,7 @@ export class NetworkHosts {
     const isOutdated = isSilent || isDown(view.effectiveStatusOf(hostId).hostStatus);
     // A host that has not reported since this agent started keeps its traffic for as long as it responds.
     const isDegraded = record !== undefined && (isOutdated || isTunnelDown(hostId) || record.engine.state !== 'ready');
-    const condition = isSilent && this.#prober.isUnreachable(hostId) ? 'lost' : isDegraded ? 'standby' : 'up';
+    const condition = conditionOf(isSilent && this.#prober.isUnreachable(hostId), isDegraded);
     const isWorker = view.isWorker(hostId);
     const address = view.directAddressOf(hostId);
     const zone = record && view.zoneOf(hostId);
@@ -116,4 +116,9 @@ export class NetworkHosts {
     const status = this.#deps.view.host(hostId)?.status;
     return status !== 'alive' && status !== 'suspect';
   }
+}
+
+function conditionOf(isLost: boolean, isDegraded: boolean): NetworkHost['condition'] {
+  if (isLost) return 'lost';
+  return isDegraded ? 'standby' : 'up';
 }

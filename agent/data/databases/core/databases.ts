@@ -223,7 +223,9 @@ export function replaceData(
   }
   const isUpgrade = command.kind === 'database.upgrade';
   const { ha } = record;
-  const { image } = isUpgrade ? command : ha ? record : deployed.version.spec;
+  // The app of a highly available database runs an image that was built from the user's.
+  const currentImage = ha ? record.image : deployed.version.spec.image;
+  const image = isUpgrade ? command.image : currentImage;
   const { resolvedImage, platforms } = isUpgrade ? command : (ha?.base ?? deployed.version);
   const version = versionOfImage(record.engine, image);
   if (typeof version !== 'string') return version;

@@ -46,7 +46,6 @@ export function withObservation(
     .filter((each) => needsConfirmation(each) || (seen.isPartial && !each.isFork));
   const all = [...listed, ...unlisted];
   const isStranger = (each: TrackedPullRequest) => each.isFork && !needsConfirmation(each);
-  const rankOf = ({ stack, approval }: TrackedPullRequest) => (stack ? 0 : approval ? 1 : 2);
   const pullRequests = [
     ...all
       .filter((each) => !isStranger(each))
@@ -100,4 +99,10 @@ export function planDeploys(
     if (stack === undefined && (removedCommit === commit || existing.includes(number) || room-- <= 0)) return [];
     return { entry, commit };
   });
+}
+
+/** Pull requests with a preview come first, and then those with an approval. */
+function rankOf({ stack, approval }: TrackedPullRequest): number {
+  if (stack) return 0;
+  return approval ? 1 : 2;
 }

@@ -139,9 +139,7 @@ function slotsLeft(move: Move, offers: readonly Offer[], market: Market, asksRiv
   const others = asksRivals
     ? [...new Set(contested.flatMap(({ rivals }) => rivals.map(({ other }) => other)))]
     : [...market.sizes].map(([size, all]) => (size === ownSize ? { ...all, count: all.count - count } : all));
-  const { affinity, maxPerHost } = workload.requirement;
-  const canBeBlocked = affinity !== undefined || maxPerHost !== undefined || hasFixedPort(workload.requirement);
-  const candidates = asksRivals ? others : canBeBlocked ? market.moves : [];
+  const candidates = asksRivals ? others : possibleBlockersOf(workload, market);
   const blockers = new Set(candidates.filter((other) => other !== move && excludes(other.workload, workload)));
   const isBlockable = (rivals: readonly { other: Move }[]) =>
     !asksRivals || rivals.some(({ other }) => blockers.has(other));
@@ -172,11 +170,7 @@ function slotsLeft(move: Move, offers: readonly Offer[], market: Market, asksRiv
   // 3. The sum of their sizes is spent on the slots that are cheapest to take. A host's spare room must be filled first.
   const byTotal = sum(scarce, (resource) => {
     const { size, freeOn } = resource;
-    const costs = contested.flatMap(({ offer, slots }) => {
-      const first = freeOn(offer) - slots * size + 1;
-      const average = (first + (slots - 1) * size) / slots;
-      return Array.from({ length: slots }, (_, at) => (first > size ? average : at === 0 ? first : size));
-    });
+    const costs = contested.flatMap(({ offer, slots }) => slotCostsOf(freeOn(offer), slots, size));
     // Half a unit makes up for the rounding of averages.
     let budget = 0.5 + demandFor(resource);
     const affordable = costs
@@ -228,4 +222,22 @@ export function* fitOf(move: Move, market: Market, isFollowed = false): Generato
     yield;
   }
   return { least: Math.max(least, following), most };
+}
+
+/** Other replicas can exclude a workload from a host only through its affinity rules, its limit per host or a fixed port. */
+function possibleBlockersOf({ requirement }: Move['workload'], market: Market): readonly Move[] {
+  const { affinity, maxPerHost } = requirement;
+  const canBeBlocked = affinity !== undefined || maxPerHost !== undefined || hasFixedPort(requirement);
+  return canBeBlocked ? market.moves : [];
+}
+
+/**
+ * Returns how much of a resource other replicas must use to take each slot of a host. The first slot also costs the spare room.
+ * If that makes it the dearest, all get the average, because no other slot can be taken before it.
+ */
+function slotCostsOf(free: number, slots: number, size: number): number[] {
+  const first = free - slots * size + 1;
+  if (first <= size) return Array.from({ length: slots }, (_, at) => (at === 0 ? first : size));
+  const average = (first + (slots - 1) * size) / slots;
+  return Array.from({ length: slots }, () => average);
 }

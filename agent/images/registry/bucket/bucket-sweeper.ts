@@ -127,12 +127,17 @@ export class BucketSweeper {
     await this.#releaseBuckets();
   }
 
+  #accessTo(bucket: object | undefined): 'writable' | 'read-only' | 'unknown' {
+    if (bucket === undefined) return 'unknown';
+    return bucket === this.#deps.objects.writable() ? 'writable' : 'read-only';
+  }
+
   async #sweepObject(object: BucketObject, isReferenced: boolean, graceMs: number, signal: AbortSignal) {
     const { objects, buckets, clock } = this.#deps;
     const { unneededSince, ...unmarked } = object;
     const bucket = objects.buckets().find(({ id }) => id === object.bucketId);
     const step = sweepStepOf({
-      bucket: bucket === undefined ? 'unknown' : bucket === objects.writable() ? 'writable' : 'read-only',
+      bucket: this.#accessTo(bucket),
       isReferenced,
       unneededMs: unneededSince === undefined ? undefined : elapsedMs(clock, unneededSince),
       graceMs,

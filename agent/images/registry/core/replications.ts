@@ -127,10 +127,15 @@ export function replicationView(view: CatalogView, record: ReplicationRecord): R
   const pendingTags = copies.length - copied.length;
   return {
     ...shown,
-    state: failures.length > 0 ? 'failing' : pendingTags > 0 ? 'copying' : 'synced',
+    state: stateOf(failures.length, pendingTags),
     copiedTags: copied.length,
     pendingTags,
     ...(lastCopiedAt && { lastCopiedAt }),
     failures: failures.slice(0, FAILURES_LISTED),
   };
+}
+
+function stateOf(failedTags: number, pendingTags: number): 'failing' | 'copying' | 'synced' {
+  if (failedTags > 0) return 'failing';
+  return pendingTags > 0 ? 'copying' : 'synced';
 }

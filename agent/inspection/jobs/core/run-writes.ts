@@ -1,3 +1,4 @@
+import type { ErrorCode } from '../../../../protocol/errors.ts';
 import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
@@ -34,7 +35,12 @@ function operationEnd(run: Run, view: CatalogView, context: Context): Write[] {
   const operation = runningOperation(view, run);
   const hasStarted = run.attempts.some(({ startedAt }) => startedAt !== undefined);
   if (operation === undefined || (isActive(run) && !hasStarted)) return [];
-  const code = run.state === 'cancelled' ? 'cancelled' : run.attempts.length === 0 ? 'unplaceable' : 'create-failed';
+  const code = whyNotStarted(run);
   const problem = hasStarted ? undefined : problemOf(code, fromDetail({ detail: '', ...run }), operation.id);
   return [operationWrite(endOperation(operation, problem, context.nowMs))];
+}
+
+function whyNotStarted({ state, attempts }: Run): ErrorCode {
+  if (state === 'cancelled') return 'cancelled';
+  return attempts.length === 0 ? 'unplaceable' : 'create-failed';
 }

@@ -26,6 +26,11 @@ export function isPermitted(
   { uid, gid, mode }: { readonly uid: number; readonly gid: number; readonly mode: number },
   access: typeof READ | typeof SEARCH,
 ): boolean {
-  const shift = uid === user.uid ? 6 : user.gids.includes(gid) ? 3 : 0;
-  return user.canReadAll || ((mode >> shift) & access) !== 0;
+  return user.canReadAll || ((mode >> modeShiftOf(user, uid, gid)) & access) !== 0;
+}
+
+/** A mode has three bits each for the owner, the group and all others. Only the first class that fits a user applies. */
+function modeShiftOf(user: ProcessUser, uid: number, gid: number): number {
+  if (uid === user.uid) return 6;
+  return user.gids.includes(gid) ? 3 : 0;
 }

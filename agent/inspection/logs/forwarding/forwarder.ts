@@ -62,16 +62,19 @@ export class Forwarder {
 
   get progress(): ForwardProgress {
     const waitingBytes = this.#openedSpool?.waitingBytes ?? 0;
-    const hasDropped = this.#deps.clock.monotonicMs() - this.#droppedAtMs < DROPPED_STATE_MS;
-    const isBehind = waitingBytes > BEHIND_BYTES || this.#lastError !== undefined;
-    const isIdle = this.#sentLines === 0;
     return {
-      state: hasDropped ? 'dropped' : isBehind ? 'behind' : isIdle ? 'idle' : 'connected',
+      state: this.#stateOf(waitingBytes),
       sentLines: this.#sentLines,
       droppedLines: this.#droppedLines,
       waitingBytes,
       ...(this.#lastError === undefined ? { detail: '' } : toDetail(this.#lastError, DETAIL_LENGTH_MAX)),
     };
+  }
+
+  #stateOf(waitingBytes: number): ForwardProgress['state'] {
+    if (this.#deps.clock.monotonicMs() - this.#droppedAtMs < DROPPED_STATE_MS) return 'dropped';
+    if (waitingBytes > BEHIND_BYTES || this.#lastError !== undefined) return 'behind';
+    return this.#sentLines === 0 ? 'idle' : 'connected';
   }
 
   async position(containerId: string): Promise<string | undefined> {

@@ -165,14 +165,12 @@ export class HistorySearch {
     const { id: containerId, name, replica, version } = container;
     const common = { containerId, container: name, replica, hostName: this.#deps.hostName };
     if (gap === undefined) return { type: 'line', ...common, version, ...(source && { source }), ...decodeLine(line) };
-    const { count, isExact } = gap;
-    const times = { from: `${gap.from.slice(0, 23)}Z`, to: `${gap.to.slice(0, 23)}Z` };
-    const message =
-      count === undefined
-        ? msg('logs.gap-rotated', times)
-        : isExact
-          ? msg('logs.gap-dropped', { ...times, count })
-          : msg('logs.gap-too-fast', { ...times, count });
-    return { ...hostGap(this.#deps, 'rate-limited', message), ...common, at: gap.to };
+    return { ...hostGap(this.#deps, 'rate-limited', describeGap(gap)), ...common, at: gap.to };
   }
+}
+
+function describeGap({ from, to, count, isExact }: NonNullable<Origin['gap']>): Message {
+  const times = { from: `${from.slice(0, 23)}Z`, to: `${to.slice(0, 23)}Z` };
+  if (count === undefined) return msg('logs.gap-rotated', times);
+  return isExact ? msg('logs.gap-dropped', { ...times, count }) : msg('logs.gap-too-fast', { ...times, count });
 }

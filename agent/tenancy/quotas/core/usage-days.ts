@@ -69,9 +69,7 @@ export function addUsage(
 ): { writes: Write[]; refused: Span[] } {
   const refused: Span[] = [];
   const todayMs = nowMs - (nowMs % DAY_MS);
-  const byShard = Map.groupBy(spans, ({ team, isStorageOrBuild, isPriced }) =>
-    isStorageOrBuild ? STORAGE_AND_BUILDS_SHARD : isPriced ? pricedShardOf(shardOf(team)) : shardOf(team),
-  );
+  const byShard = Map.groupBy(spans, shardOfSpan);
   const writes = [todayMs - DAY_MS, todayMs].flatMap((startMs) => {
     const untilMs = Math.floor(Math.min(nowMs, startMs + DAY_MS));
     if (!spans.some(({ fromMs }) => fromMs < untilMs)) return [];
@@ -118,4 +116,9 @@ function addSpans(rows: Map<string, Amounts>, spans: readonly Span[]): Span[] {
 export function expiredUsage(sortedKeys: readonly string[]): Write[] {
   const days = [...Map.groupBy(sortedKeys, (key) => key.split('/')[1]).values()];
   return days.slice(0, -KEPT_DAYS).flatMap((keys) => keys.map((key) => ({ key, value: undefined })));
+}
+
+function shardOfSpan({ team, isStorageOrBuild, isPriced }: Span) {
+  if (isStorageOrBuild) return STORAGE_AND_BUILDS_SHARD;
+  return isPriced ? pricedShardOf(shardOf(team)) : shardOf(team);
 }

@@ -61,6 +61,11 @@ function progressOf(inventory: Inventory, name: string): NonNullable<Certificate
 
 function validityOf(certificate: StoredCertificate, nowMs: number, isActive: boolean, isWanted: boolean) {
   const { issuer, notBefore, notAfter } = certificate;
-  const use = isActive ? 'active' : isWanted ? 'standby' : 'unused';
+  const use = useOf(isActive, isWanted);
   return { state: isExpired(certificate, nowMs) ? 'expired' : use, issuer, notBefore, notAfter } as const;
+}
+
+function useOf(isActive: boolean, isWanted: boolean): 'active' | 'standby' | 'unused' {
+  if (isActive) return 'active';
+  return isWanted ? 'standby' : 'unused';
 }

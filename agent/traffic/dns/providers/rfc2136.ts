@@ -1,3 +1,4 @@
+import type { ExecFileException } from 'node:child_process';
 import { execFile } from 'node:child_process';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { splitServer } from '../core/zone-decisions.ts';
@@ -56,10 +57,16 @@ function run(program: string, args: string[], lines: string[], { secret }: Rfc21
       const output = stdout + stderr;
       // Both programs repeat a key that they cannot parse.
       const lastLine = output.trim().split('\n').at(-1)?.replaceAll(secret, '***').replace(/^;+ /, '') ?? '';
-      const cause = typeof error?.code === 'string' ? error.code : error?.killed ? 'ETIMEDOUT' : lastLine;
+      const cause = systemErrorOf(error) ?? lastLine;
       resolve({ status: error === null ? 0 : error.code, output, reason: cause.slice(0, REASON_LENGTH_MAX) });
     });
     // The exit status reports why a program has stopped reading.
     child.stdin?.on('error', () => {}).end(`${lines.join('\n')}\n`);
   });
+}
+
+/** Returns why a program could not run to its end. An exit status is a number, and no such error. */
+function systemErrorOf(error: ExecFileException | null): string | undefined {
+  if (typeof error?.code === 'string') return error.code;
+  return error?.killed ? 'ETIMEDOUT' : undefined;
 }

@@ -40,7 +40,7 @@ function healthOf(app: App, facts: AppFacts, ready: number, desired: number): He
   const { containers, failing } = facts;
   const observed = containers.filter((each) => staleReason(each) === undefined);
   if (app.state === 'deleting' || facts.isStackStopped) return 'stopped';
-  if (isJob(app)) return observed.some(isRunningOrStarting) ? 'healthy' : app.cron ? 'sleeping' : 'stopped';
+  if (isJob(app)) return healthOfJob(app, observed);
   // A stopped container that has a replacement is not a stopped replica.
   const stopped = count(containers) - count(containers.filter(({ wanted }) => wanted === 'running'));
   const expected = desired - stopped;
@@ -57,4 +57,10 @@ function healthOf(app: App, facts: AppFacts, ready: number, desired: number): He
     return 'starting';
   if (facts.hasUnseenHost && containers.length === ready) return 'unknown';
   return ready === 0 ? 'down' : 'degraded';
+}
+
+/** A job with a schedule sleeps between its runs. */
+function healthOfJob({ cron }: App, observed: AppFacts['containers']): Health {
+  if (observed.some(isRunningOrStarting)) return 'healthy';
+  return cron ? 'sleeping' : 'stopped';
 }

@@ -19,8 +19,14 @@ export const UNKNOWN: IngressHealth = { state: 'unknown', streak: 0 };
 
 /** Applies a probe. A single one cannot make a host look down, or up again, but a proxy that says it is leaving is believed at once. */
 export function afterProbe({ state, streak }: IngressHealth, probe: ProxyProbe): IngressHealth {
-  const needed = probe === state ? 1 : probe === 'down' ? DOWN_AFTER_PROBES : state === 'down' ? UP_AFTER_PROBES : 1;
+  const needed = probesNeeded(state, probe);
   return streak + 1 >= needed ? { state: probe, streak: 0 } : { state, streak: streak + 1 };
+}
+
+function probesNeeded(from: IngressHealth['state'], to: ProxyProbe): number {
+  if (to === from) return 1;
+  if (to === 'down') return DOWN_AFTER_PROBES;
+  return from === 'down' ? UP_AFTER_PROBES : 1;
 }
 
 /**

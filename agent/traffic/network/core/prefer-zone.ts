@@ -66,11 +66,15 @@ function factorsOf(endpoints: readonly Endpoint[], { zone: own, senders, clientS
   const spareOf = (zone: string | undefined) => Math.max(0, supplyOf(zone) - demandOf(zone));
   const totalSpare = sum([...weights.keys()].map(spareOf));
   const kept = Math.min(1, supplyOf(own) / demandOf(own));
+  const shareOf = (zone: string | undefined): number => {
+    if (zone === own) return kept;
+    // What the own zone cannot take goes to the others, in proportion to their spare capacity.
+    return kept === 1 ? 0 : ((1 - kept) * spareOf(zone)) / totalSpare;
+  };
   const nearestOf = (zone: string | undefined): number => {
     const weight = weights.get(zone) ?? 0;
     if (weight === 0) return 0;
-    const share = zone === own ? kept : kept === 1 ? 0 : ((1 - kept) * spareOf(zone)) / totalSpare;
-    return (share * totalWeight) / weight;
+    return (shareOf(zone) * totalWeight) / weight;
   };
   const highest = Math.max(...[...weights.keys()].map(nearestOf));
   const allowed = OVERLOAD_FACTOR / clientShare;

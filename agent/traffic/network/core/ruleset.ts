@@ -119,8 +119,9 @@ interface AppContext extends Pick<NetworkState, 'portForwards' | 'proxyRedirects
 export function appObjects({ app, containers }: AppNetworkState, context: AppContext): NftObject[] {
   const { gateway, localNetworks, portForwards, proxyRedirects } = context;
   const setsOf = (networks: readonly string[]) => networks.filter((name) => localNetworks.has(name)).map(setOf);
+  const setsOfApp = app?.isDnsrr ? ['known', 'dnsrr'] : ['known'];
   const members = containers.flatMap((container) => {
-    const sets = container.isHostMode ? [] : app?.isDnsrr ? ['known', 'dnsrr'] : ['known'];
+    const sets = container.isHostMode ? [] : [...setsOfApp];
     // Traffic to this host's own gateway is decided in the chain `input`.
     if (container.address !== gateway) sets.push(...setsOf(reachableFrom(container)));
     return sets.map((name) => element(name, address(container.address)));

@@ -300,7 +300,7 @@ export class NetworkService implements Dataplane {
     await this.#saved.write(model, update);
     await this.#ports.update();
     if (update !== undefined && this.#problem === undefined && Object.keys(changed).length === 0) return this.#sequence;
-    await this.#sync(affectsLinks(changed) ? 'all' : 'nat' in changed ? 'paths' : 'names').finally(() => {
+    await this.#sync(scopeOf(changed)).finally(() => {
       if (this.#problem !== undefined) this.#repairs.retry();
     });
     return this.#sequence;
@@ -441,4 +441,10 @@ async function checkDockerRules(directory: string): Promise<void> {
 async function failuresOf(steps: readonly Promise<void>[]): Promise<Message[]> {
   const results = await Promise.allSettled(steps);
   return results.flatMap((result) => (result.status === 'rejected' ? messageOfError(result.reason) : []));
+}
+
+/** Returns how much must be synchronized after a change of these settings. */
+function scopeOf(changed: NetworkUpdate['settings']): Scope {
+  if (affectsLinks(changed)) return 'all';
+  return 'nat' in changed ? 'paths' : 'names';
 }

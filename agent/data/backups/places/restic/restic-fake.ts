@@ -108,14 +108,8 @@ export class FakeRestic implements Restic {
     signal: AbortSignal,
   ): Promise<BackupResult> {
     this.#open(repository);
-    const files =
-      'chunks' in source
-        ? undefined
-        : 'hostPath' in source
-          ? this.hostPaths.get(source.hostPath)
-          : this.#files(source.dockerName);
-    if (!('chunks' in source) && files === undefined) throw resticError(repository.address, `${path} does not exist`);
-    const content = 'chunks' in source ? Buffer.concat(await Array.fromAsync(source.chunks)) : new Map(files);
+    const content = 'chunks' in source ? Buffer.concat(await Array.fromAsync(source.chunks)) : this.#copyFolder(source);
+    if (content === undefined) throw resticError(repository.address, `${path} does not exist`);
     const sizeBytes = content instanceof Map ? [...content.values()].join('').length : content.length;
     onProgress?.(Math.floor(sizeBytes / 2));
     return this.#locked(repository, false, this.transferMs, signal, ({ snapshots }) => {
@@ -123,6 +117,11 @@ export class FakeRestic implements Restic {
       snapshots.set(id, { id, time: new Date(this.#clock.nowMs()).toISOString(), path, tags, content });
       return { snapshotId: id, sizeBytes, addedBytes: sizeBytes };
     });
+  }
+
+  #copyFolder(source: Exclude<BackupRequest['source'], { chunks: unknown }>) {
+    const files = 'hostPath' in source ? this.hostPaths.get(source.hostPath) : this.#files(source.dockerName);
+    return files && new Map(files);
   }
 
   async snapshots(repository: Repository): Promise<ResticSnapshot[]> {

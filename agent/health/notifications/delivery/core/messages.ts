@@ -178,8 +178,7 @@ export function recoveryMessage(
 ): QueuedNotification {
   const hosts = losses.map(({ alert }) => alert);
   const outcomes = losses.map(({ hostId, name, alert: { sinceMs, endedMs = sinceMs } }) => {
-    const host = situation.hostOf(hostId);
-    const what = host.name === undefined ? 'removed from the mesh' : host.isUp ? 'back' : 'under maintenance';
+    const what = outcomeOf(situation.hostOf(hostId));
     return {
       name,
       what,
@@ -197,4 +196,10 @@ export function recoveryMessage(
     title: `Resolved: ${parts.join(', ')}`,
   } as const;
   return compose(head, [...hosts, ...effects], notes, situation);
+}
+
+/** Says why a host no longer counts as lost. */
+function outcomeOf({ name, isUp }: ReturnType<Situation['hostOf']>): string {
+  if (name === undefined) return 'removed from the mesh';
+  return isUp ? 'back' : 'under maintenance';
 }

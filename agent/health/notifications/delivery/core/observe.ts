@@ -70,13 +70,17 @@ function newAlert({ id, kind, message, at, stack, app, hostId }: Incident, situa
 const withCause = (alert: TrackedAlert, hostId: string | undefined): TrackedAlert =>
   hostId === undefined || alert.state === 'sent' ? alert : { ...alert, incident: { ...alert.incident, hostId } };
 
-function updated(alert: TrackedAlert, isPresent: boolean, { nowMs, lastLookMs, ageMs }: Situation): TrackedAlert {
+function outlastsGrace(alert: TrackedAlert, isPresent: boolean, { nowMs, lastLookMs, ageMs }: Situation): boolean {
+  if (isPresent) return ageMs(alert.sinceMs) >= GRACE_MS;
+  // A condition that has ended while no sender was looking counts as having lasted, so that a power cut cannot hide it.
+  return alert.endedMs === undefined && ageMs(alert.sinceMs) - (nowMs - lastLookMs) >= GRACE_MS;
+}
+
+function updated(alert: TrackedAlert, isPresent: boolean, situation: Situation): TrackedAlert {
   if (isFailure(alert)) return alert;
   const { endedMs, ...firing } = alert;
-  // A condition that has ended while no sender was looking counts as having lasted, so that a power cut cannot hide it.
-  const lastedMs = ageMs(alert.sinceMs) - (isPresent ? 0 : endedMs === undefined ? nowMs - lastLookMs : Infinity);
-  const state = alert.state === 'pending' && lastedMs >= GRACE_MS ? 'due' : alert.state;
-  return { ...firing, state, ...(!isPresent && { endedMs: endedMs ?? nowMs }) };
+  const state = alert.state === 'pending' && outlastsGrace(alert, isPresent, situation) ? 'due' : alert.state;
+  return { ...firing, state, ...(!isPresent && { endedMs: endedMs ?? situation.nowMs }) };
 }
 
 /**

@@ -39,8 +39,10 @@ export type Latches = ReadonlyMap<string, Latch>;
 
 const keyOf = ({ kind, subject, app }: HostAlert): string => [kind, subject, app?.uid, app?.version].join(' ');
 
-export const levelOf = (isHigh: boolean, isElevated: boolean): Level | undefined =>
-  isHigh ? 'high' : isElevated ? 'elevated' : undefined;
+export function levelOf(isHigh: boolean, isElevated: boolean): Level | undefined {
+  if (isHigh) return 'high';
+  return isElevated ? 'elevated' : undefined;
+}
 
 /** Returns the state in which alerts have just been raised. */
 export const latchesOf = (raised: readonly HostAlert[], nowMs: number): Latches =>

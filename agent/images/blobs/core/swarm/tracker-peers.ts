@@ -23,8 +23,10 @@ export function peersFor(
   const { hostId } = requester;
   const holders = holdersOf(state, swarm).filter((holder) => holder !== hostId && !swarm.participants.has(holder));
   const isFar = (holder: HostId) => state.holders.get(swarm.digest)?.get(holder)?.zone !== requester.zone;
-  const distanceOf = (holder: HostId) =>
-    relayed.includes(holder) ? Distance.relayed : isFar(holder) ? Distance.otherZone : Distance.sameZone;
+  const distanceOf = (holder: HostId) => {
+    if (relayed.includes(holder)) return Distance.relayed;
+    return isFar(holder) ? Distance.otherZone : Distance.sameZone;
+  };
   const named = pickSome([...holders].sort(compareText), holders.length, rng)
     .sort((a, b) => distanceOf(a) - distanceOf(b))
     .slice(0, holdersPerResponse);

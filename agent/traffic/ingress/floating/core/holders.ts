@@ -30,8 +30,8 @@ export function describeAddresses(
     );
     const standbys = candidates.flatMap(({ name, problem }) => (problem || holders.includes(name) ? [] : name)).sort();
     // A healthy standby takes the address unless it hears a holder.
-    const unheld = missing.some(({ isDown }) => !isDown || standbys.length > 0) ? 'unknown' : 'unheld';
-    const state = holders.length > 1 ? 'duplicate' : holders.length === 1 ? 'held' : unheld;
+    const mayHaveSilentHolder = missing.some(({ isDown }) => !isDown || standbys.length > 0);
+    const state = stateOf(holders.length, mayHaveSilentHolder);
     const whyUnheld =
       record.stack === undefined && candidates.length === 0
         ? msg('floating.no-ingress-host', { address })
@@ -57,4 +57,10 @@ export function describeAddresses(
     standbys: [],
   });
   return [...served.map(describe), ...lost.map(describeLost)];
+}
+
+function stateOf(holderCount: number, mayHaveSilentHolder: boolean): 'duplicate' | 'held' | 'unknown' | 'unheld' {
+  if (holderCount > 1) return 'duplicate';
+  if (holderCount === 1) return 'held';
+  return mayHaveSilentHolder ? 'unknown' : 'unheld';
 }

@@ -78,12 +78,17 @@ export class Listeners {
     await once(tcp.on('error', this.#logFailure).listen(port, address), 'listening');
   }
 
+  /** At a limit, the oldest connection makes room for a new one, so that idle ones cannot lock resolvers out. */
+  #connectionToClose(network: string): Socket | undefined {
+    const own = [...this.#connections].flatMap(([other, from]) => (from === network ? other : []));
+    if (own.length >= tcpLimits.perNetwork) return own[0];
+    const [oldest] = this.#connections.keys();
+    return this.#connections.size >= tcpLimits.connections ? oldest : undefined;
+  }
+
   async #serve(socket: Socket): Promise<void> {
     const network = networkOfClient(socket.on('error', this.#logFailure).remoteAddress ?? '');
-    const own = [...this.#connections].flatMap(([other, from]) => (from === network ? other : []));
-    // The oldest connection makes room, so that idle ones cannot lock resolvers out.
-    const isFull = this.#connections.size >= tcpLimits.connections;
-    const [oldest] = own.length >= tcpLimits.perNetwork ? own : isFull ? this.#connections.keys() : [];
+    const oldest = this.#connectionToClose(network);
     if (oldest !== undefined) this.#connections.delete(oldest.destroy());
     this.#connections.set(socket, network);
     const timer = setTimeout(() => socket.destroy(), tcpLimits.lifetimeMs);
