@@ -1,4 +1,6 @@
-/** The title of each kind of sequential operation. A kind exists once it is listed here. */
+import type { SequentialKind } from '../schemas/foundation/operation-step.ts';
+
+/** The title of each kind of sequential operation. */
 export const operationKinds = {
   'operation-kinds.adoption-finish': 'removal of the old containers of stack {stack}',
   'operation-kinds.adoption-undo': 'undo of the adoption of stack {stack}',
@@ -36,4 +38,4 @@ export const operationKinds = {
   'operation-kinds.volume-reset': 'reset of volume {volume}',
   'operation-kinds.volume-switch': 'switch of volume {volume} to its old copy on {host}',
   'operation-kinds.volume-seed': 'copy of a directory to volume {volume}',
-} as const;
+} as const satisfies Record<`operation-kinds.${SequentialKind}`, string>;

@@ -1,5 +1,7 @@
+import type { StepVerb } from '../schemas/foundation/step-verb.ts';
+
 /**
- * The titles of the steps of operations, in alphabetical order. The name of a step is one of these verbs, and may go on with what it
+ * The titles of the steps of operations, in alphabetical order. The name of a step is a `StepVerb`, and may go on with what it
  * works on: `create-volume data` has the title "Create volume data".
  */
 export const steps = {
@@ -116,4 +118,4 @@ export const steps = {
   'steps.stop-and-hand-over': 'Stop the apps and hand over to {name}',
   'steps.seed-volume': 'Copy the directory to volume {name}',
   'steps.wait-for-apps': 'Wait until the apps are healthy on {name}',
-} as const;
+} as const satisfies Record<`steps.${StepVerb}`, string>;

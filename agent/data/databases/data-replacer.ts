@@ -11,7 +11,7 @@ import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import type { Op } from '../../foundation/operations/op.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import type { StepOptions } from '../../foundation/operations/steps.ts';
-import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT, STOPS_APPS } from '../../foundation/operations/steps.ts';
 import {
   type CopyRef,
   copiesOf,
@@ -132,7 +132,7 @@ export class DataReplacer {
   async isolateOldServer(): Promise<void> {
     const op = this.#op;
     this.#startAgainAfterFailure();
-    await op.command(`stop ${op.input.database}`, { kind: 'app.undeploy', ...this.#onApp });
+    await op.command(`stop ${op.input.database}`, { kind: 'app.undeploy', ...this.#onApp }, STOPS_APPS);
     await this.#startTemporary(this.temporary.source, () => {
       const version = this.#oldVersion();
       return { ...version, spec: isolated(version.spec, this.database.volume) };

@@ -12,7 +12,7 @@ import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';
 import { mustHandOver, whyMustKeepRunning } from '../../workloads/apps/core/planned-stops.ts';
 import { drainProgress } from './core/drain-progress.ts';
-import { reboot, STEWARD_KEY, type Stage, stepOf, whySkipped } from './core/reboot-run.ts';
+import { missedHosts, reboot, STEWARD_KEY, type Stage, stepOf, whySkipped } from './core/reboot-run.ts';
 import type { RebootsDeps } from './deps.ts';
 import { isHealthy } from './hold-hosts.ts';
 import type { MachineStatus, Order } from './maintainer.ts';
@@ -93,7 +93,11 @@ class HostTurn {
   async #check(): ReturnType<Poll<null>> {
     const { view, clock } = this.#deps;
     const { input } = this.#op;
-    if (input.window && clock.nowMs() >= Date.parse(input.window.closesAt)) throw skipped('window-closed');
+    if (input.window && clock.nowMs() >= Date.parse(input.window.closesAt)) {
+      // The next window begins with the hosts that this one has missed.
+      this.#op.setFacts({ missedHostIds: [...new Set([...missedHosts(this.#op.record), this.#host.id])] });
+      throw skipped('window-closed');
+    }
     const machine = await this.#ask();
     if (machine === undefined && !view.isWorker(this.#host.id)) return { waitsFor: msg('reboots.wait-response') };
     const why = whySkipped(input, machine);

@@ -27,7 +27,7 @@ export const isTransient = (error: unknown): boolean =>
 class Interrupted extends Error {}
 
 /** The fields of the record that only its run changes. */
-type Progress = Pick<SequentialRecord, 'steps' | 'notes'>;
+type Progress = Pick<SequentialRecord, 'steps' | 'notes' | 'facts'>;
 
 /** Returns the record to store in place of the current one, and the writes that go with it. */
 type Amend = (record: SequentialRecord) => { readonly record?: SequentialRecord; readonly writes?: readonly Write[] };

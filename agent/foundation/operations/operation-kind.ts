@@ -1,8 +1,13 @@
 import type Type from 'typebox';
 import type { ShoalError } from '../../../protocol/errors.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import type { Operation, OperationRecord, SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
+import type {
+  Operation,
+  OperationRecord,
+  SequentialOperation,
+  SequentialRecord,
+} from '../../../protocol/schemas/foundation/operation.ts';
+import type { Step, StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { CommandContext } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
@@ -33,6 +38,8 @@ export interface Sequence<Input> {
   readonly quorum?: Quorum;
   /** Lists the steps that will run if all goes well, so that users see what is left. */
   plan?(record: RecordOf<Input>): readonly StepName[];
+  /** Returns what clients need to know about its steps, as fields of the API, so that they need not look for steps by name. */
+  summarize?(steps: readonly Step[]): Pick<SequentialOperation, 'releaseCommands'>;
   /** Returns who sends its commands. Default: a mesh admin if one has started it, and otherwise a developer of the stack's team. */
   actor?(record: RecordOf<Input>): Actor;
   /** Returns false while this member lacks something that `run` reads outside steps. A failure there would skip the undo steps. */
@@ -47,7 +54,15 @@ export interface Sequence<Input> {
 /** Defines a sequential operation. Its module adds the result to `operationKind`. */
 export const defineOperation = <Input extends object>(
   { input }: OperationType<Input>,
-  { quorum, plan, actor, isReady, run, ...kind }: OperationKind<SequentialRecord & RecordOf<Input>> & Sequence<Input>,
+  {
+    quorum,
+    plan,
+    summarize,
+    actor,
+    isReady,
+    run,
+    ...kind
+  }: OperationKind<SequentialRecord & RecordOf<Input>> & Sequence<Input>,
 ): OperationKind => ({
   ...kind,
   sequence: {
@@ -55,6 +70,7 @@ export const defineOperation = <Input extends object>(
     run,
     ...(quorum && { quorum }),
     ...(plan && { plan }),
+    ...(summarize && { summarize }),
     ...(actor && { actor }),
     ...(isReady && { isReady }),
   },

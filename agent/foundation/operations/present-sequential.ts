@@ -29,7 +29,7 @@ function waitingOf(deps: OperationsDeps, record: SequentialRecord): SequentialOp
 /** Returns a sequential operation as the API shows it: without the results of its steps, and without secrets. */
 export function presentSequential(deps: OperationsDeps, record: SequentialRecord): SequentialOperation {
   const { view, kindOf } = deps;
-  const { notes, ...fields } = record;
+  const { notes, facts: _facts, ...fields } = record;
   const kind = kindOf(record);
   const steps = showSteps(record, kind?.sequence?.plan?.(record) ?? [], (hostId) => view.nameOf(hostId));
   const counted = steps.filter(({ depth, isUndo }) => depth === 0 && !isUndo);
@@ -40,6 +40,7 @@ export function presentSequential(deps: OperationsDeps, record: SequentialRecord
     ...(steward && { steward }),
     input: withoutSecrets(record.input),
     steps,
+    ...kind?.sequence?.summarize?.(steps),
     done: counted.filter(({ state, since }) => state === 'done' || (state === 'skipped' && since)).length,
     total: counted.length,
     ...(waiting && { waiting }),

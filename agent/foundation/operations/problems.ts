@@ -48,10 +48,10 @@ function about(operation: OperationRecord) {
 
 /** Checks whether an operation keeps apps stopped now. Their replicas then look as if a user had stopped them. */
 function isStoppingApps(operation: OperationRecord): boolean {
-  if (operation.kind === 'backup') return operation.steps.at(-1)?.codedDetail?.code === 'backing-up.copying-stopped';
-  if (!/^(volume-|restore$|database-upgrade|database-convert)/.test(operation.kind)) return false;
-  const isDowntime = (step = '') => /^(stop |stop-and-|stop-stack|wait-for-apps )/.test(step);
-  return isSequential(operation) && operation.steps.some(({ path }) => isDowntime(path.at(-1)));
+  if (!isSequential(operation)) return false;
+  const { kind, facts = {} } = operation;
+  if (kind === 'backup') return facts.isCopyingStoppedApps === true;
+  return /^(volume-|restore$|database-upgrade|database-convert)/.test(kind) && facts.hasStoppedApps === true;
 }
 
 function whyStuck(operation: OperationRecord, { ageMs }: CheckedState): Message | undefined {

@@ -17,7 +17,7 @@ import type { StepChange } from './core/steps.ts';
 import { childrenChange, detailChange, findStep, isActive, stepTitle, withStep } from './core/steps.ts';
 import type { HostTask, Progress } from './host-tasks.ts';
 import { isTransient } from './journal.ts';
-import type { Place, RunContext } from './steps.ts';
+import type { Place, RunContext, StepOptions } from './steps.ts';
 import { NO_TIMEOUT, StepRunner, TIMEOUT_MS } from './steps.ts';
 
 const POLL_MS = { first: 50, max: 1_000 };
@@ -45,8 +45,8 @@ export type Work<T> = (step: StepScope) => T | Promise<T>;
 /** Starts steps: those of an operation, or the inner ones of a step. */
 export class Steps extends StepRunner<StepScope> {
   /** Runs a step that sends one command, and waits for its operation. */
-  command(name: StepName, command: Command): Promise<void> {
-    return this.step(name, (step) => step.run(command));
+  command(name: StepName, command: Command, options?: StepOptions): Promise<void> {
+    return this.step(name, (step) => step.run(command), options);
   }
 
   protected scopeOf(place: Place, timeoutMs: number): StepScope {

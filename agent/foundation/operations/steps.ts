@@ -4,12 +4,13 @@ import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { OperationRecord, SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import type { StepName, StepRecord } from '../../../protocol/schemas/foundation/operation-step.ts';
+import type { OperationFacts, StepName, StepRecord } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { Clock } from '../lib/clock.ts';
+import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { pause } from '../lib/pause.ts';
 import { errorOf } from './core/lifecycle.ts';
 import type { StepChange, StepPath } from './core/steps.ts';
@@ -20,6 +21,9 @@ import type { Journal } from './journal.ts';
 export const TIMEOUT_MS = 15 * 60_000;
 /** The options of a step or a wait that a user ends, or that waits for something with a limit of its own. */
 export const NO_TIMEOUT = { timeoutMs: Number.POSITIVE_INFINITY };
+
+/** The options of a step with which the downtime of apps begins. An operation that then makes no progress is a problem. */
+export const STOPS_APPS: StepOptions = { facts: { hasStoppedApps: true } };
 
 /** Returns the error of failed work, or undefined if it has succeeded. Interruptions and bugs are passed on. */
 export const failureOf = (work: Promise<unknown>): Promise<ShoalError | undefined> =>
@@ -60,6 +64,8 @@ export interface StepOptions {
   readonly isUninterruptible?: boolean;
   /** Stores the result encrypted. */
   readonly isSecret?: boolean;
+  /** What the operation tells other modules from the start of this step on. One write stores both. */
+  readonly facts?: OperationFacts;
   /** Returns the milliseconds until another attempt, or undefined to fail. Each attempt sends its commands again. */
   retry?(error: ShoalError, attempt: number): number | undefined;
 }
@@ -124,6 +130,15 @@ export abstract class StepRunner<Scope extends Attempt> {
       this.context.journal.change({ notes: [...notes, note].slice(0, 32) }, 'state');
   }
 
+  /** Changes some facts of the operation. They are stored like progress, at the latest with the end of the step. */
+  setFacts(facts: OperationFacts): void {
+    const { journal } = this.context;
+    if (journal.check() === undefined) return;
+    const { facts: before = {} } = this.record;
+    const after = { ...before, ...facts };
+    if (canonicalJson(after) !== canonicalJson(before)) journal.change({ facts: after }, 'progress');
+  }
+
   protected abstract scopeOf(place: Place, timeoutMs: number): Scope;
 
   /** A second step with the same name would be skipped. */
@@ -170,8 +185,7 @@ export abstract class StepRunner<Scope extends Attempt> {
     } catch (thrown) {
       journal.signal.throwIfAborted();
       const error = this.context.explain(thrown);
-      const { code, codedMessage } = error;
-      this.setState(path, code === 'cancelled' ? 'cancelled' : 'failed', { code, ...detailChange(codedMessage) });
+      this.#storeFailure(path, error, signal);
       throw error;
     }
   }
@@ -182,7 +196,7 @@ export abstract class StepRunner<Scope extends Attempt> {
     const signal = options.isUninterruptible ? journal.signal : outer;
     for (;;) {
       const { attempt = 1, state } = findStep(this.record.steps, ...path) ?? {};
-      if (state === undefined) this.setState(path, 'running', { isUndo: isUndo || undefined });
+      if (state === undefined) this.#storeStart(path, options);
       await journal.save();
       const key = `${this.place.key}/${path.at(-1)}#${attempt}`;
       const place = { path, key, signal, isUndo };
@@ -201,6 +215,17 @@ export abstract class StepRunner<Scope extends Attempt> {
         this.setState(path, 'running', detailChange(undefined));
       }
     }
+  }
+
+  #storeStart(path: StepPath, { facts }: StepOptions): void {
+    this.setState(path, 'running', { isUndo: this.place.isUndo || undefined });
+    if (facts !== undefined) this.setFacts(facts);
+  }
+
+  #storeFailure(path: StepPath, { code, codedMessage }: ShoalError, signal: AbortSignal): void {
+    const failure = { code, ...detailChange(codedMessage) };
+    if (code !== 'cancelled') this.setState(path, 'failed', failure);
+    else this.setState(path, 'cancelled', { ...failure, isChildCancelled: !signal.aborted || undefined });
   }
 
   protected setState(path: StepPath, state: StepRecord['state'], change: StepChange = {}): void {

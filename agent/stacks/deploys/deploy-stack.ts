@@ -13,7 +13,7 @@ import type { ChangeSet } from './core/change-set.ts';
 import { pausesOnFailure } from './core/crashes.ts';
 import { storedDeploysOf } from './core/history.ts';
 import { asStackRun } from './core/operation-types.ts';
-import { removedAppsOf } from './core/progress.ts';
+import { removedAppsOf, summarizeSteps } from './core/progress.ts';
 import { operationActor } from './core/stack-actor.ts';
 import { finishWrites, isCurrent } from './core/stacks.ts';
 import { restoreAdviceOf } from './data-operations.ts';
@@ -43,6 +43,7 @@ export const stackSequence = (deps: StacksDeps) => ({
   stewardKey: ({ stack = '' }: SequentialRecord) => stackRecords.key(stack),
   isReferenced: (view: CatalogView, record: SequentialRecord) => isCurrent(view, asStackRun(record)),
   actor: (record: SequentialRecord) => operationActor(deps.records, asStackRun(record), deps.clock.nowMs()),
+  summarize: summarizeSteps,
   // After a key rotation, a new steward may get the change set before its key.
   isReady: ({ id, stack = '' }: SequentialRecord) =>
     !deps.cipher.lacksKeyFor(deps.records.get(chunkRecords.key(stack, id, 0))?.text ?? ''),

@@ -1,6 +1,7 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
+import { STOPS_APPS } from '../../foundation/operations/steps.ts';
 import { replicasLock, whyMustKeepRunning } from '../../workloads/apps/core/planned-stops.ts';
 import type { VolumesContext } from './context.ts';
 import { copiesMadeBy, hasTakenEffect } from './core/copies.ts';
@@ -36,7 +37,7 @@ export function moveVolumes(context: VolumesContext, tasks: VolumeTasks, source:
       await onHost(`copy-live ${toHostName}`, copyTask);
       if (move.locks?.some((lock) => lock.startsWith(replicasLock(''))))
         await op.step('wait-for-replicas', (step) => waitForReplicas(context, step, move));
-      await onHost(`stop-and-hand-over ${toHostName}`, handOverTask);
+      await onHost(`stop-and-hand-over ${toHostName}`, handOverTask, STOPS_APPS);
       await waitForApps(context, steps, {
         hostId: toHostId,
         hostName: toHostName,

@@ -12,7 +12,8 @@ import type { Op } from '../../foundation/operations/op.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import type { StepOptions } from '../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT, STOPS_APPS } from '../../foundation/operations/steps.ts';
 import { isAppStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import type { VolumesContext } from './context.ts';
 import { unusedVolumeWrites } from './core/cleanup-writes.ts';
@@ -34,7 +35,7 @@ interface VolumeSteps<Input extends OnVolumes> {
   /** The operation as it was when this run began. */
   readonly operation: VolumeOperation<Input>;
   /** Runs a task on the operation's host, or on the member that performs it for a worker. The task limits its own waits. */
-  onHost(name: StepName, task: VolumeTask<Input>): Promise<void>;
+  onHost(name: StepName, task: VolumeTask<Input>, options?: StepOptions): Promise<void>;
 }
 
 export interface VolumeSequence<Input extends OnVolumes> {
@@ -88,7 +89,8 @@ export function defineVolumeOperation<Input extends OnVolumes>(
       await run({
         op,
         operation,
-        onHost: (name, task) => op.step(name, (step) => runTask(context, step, performer, task, operation), NO_TIMEOUT),
+        onHost: (name, task, options) =>
+          op.step(name, (step) => runTask(context, step, performer, task, operation), { ...NO_TIMEOUT, ...options }),
       });
     },
   });
@@ -170,14 +172,13 @@ export async function waitForApps<Input extends OnVolumes>(
     if (reason !== undefined && isSwitched) throw new ShoalError('container-unhealthy', notHealthy(reason));
     return isSwitched && unhealthyApps().length === 0;
   };
-  const failure = await failureOf(
-    op.step(`wait-for-apps ${hostName}`, async (step) => {
-      const what = () => msg('volumes.waiting-for-apps', { apps: unhealthyApps() });
-      const error = await failureOf(step.wait(what, areHealthy, { timeoutMs: HEALTHY_MS }));
-      if (error?.code === 'timeout') throw new ShoalError('container-unhealthy', notHealthy(msg('volumes.timed-out')));
-      if (error !== undefined) throw error;
-    }),
-  );
+  const wait = async (step: StepScope) => {
+    const what = () => msg('volumes.waiting-for-apps', { apps: unhealthyApps() });
+    const error = await failureOf(step.wait(what, areHealthy, { timeoutMs: HEALTHY_MS }));
+    if (error?.code === 'timeout') throw new ShoalError('container-unhealthy', notHealthy(msg('volumes.timed-out')));
+    if (error !== undefined) throw error;
+  };
+  const failure = await failureOf(op.step(`wait-for-apps ${hostName}`, wait, STOPS_APPS));
   if (failure?.code === 'cancelled') op.note(msg('volumes.already-switched', { host: hostName }));
   if (failure !== undefined) throw failure;
 }

@@ -1,18 +1,51 @@
 import Type from 'typebox';
-import { operationKinds } from '../../messages/operation-kinds.ts';
-import type { steps } from '../../messages/steps.ts';
 import { Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp } from './common.ts';
 import { codedDetail, detailOf } from './message.ts';
+import type { StepVerb } from './step-verb.ts';
 
-type After<Prefix extends string, Code> = Code extends `${Prefix}${infer Rest}` ? Rest : never;
-type StepVerb = After<'steps.', keyof typeof steps>;
-
-/** Identifies a step among its siblings, and selects its title in `messages/steps.ts`. */
+/** Identifies a step among its siblings. Only the module that runs a step may depend on its name. Others read `OperationFacts`. */
 export type StepName = StepVerb | `${StepVerb} ${string}`;
 
-/** The kinds of operation that run as a sequence of steps. */
-export type SequentialKind = After<'operation-kinds.', keyof typeof operationKinds>;
-export const sequentialKinds = Object.keys(operationKinds).map((code) => code.split('.')[1] as SequentialKind);
+/** The kinds of operation that run as a sequence of steps. Operations store them. Each has a title in `messages/operation-kinds.ts`. */
+export const sequentialKinds = [
+  'adoption-finish',
+  'adoption-undo',
+  'backup',
+  'backup-check',
+  'backup-prune',
+  'collect',
+  'database-adopt',
+  'database-import',
+  'database-convert',
+  'database-upgrade',
+  'database-rotate',
+  'database-repair',
+  'database-remove',
+  'drill',
+  'preheat',
+  'verify',
+  'push',
+  'key-rotation',
+  'mesh-upgrade',
+  'reboot',
+  'restore',
+  'stack-bin',
+  'stack-undelete',
+  'stack-deploy',
+  'stack-adopt',
+  'stack-fork',
+  'stack-remove',
+  'stack-rename',
+  'stack-rollback',
+  'table-restore',
+  'volume-create',
+  'volume-failover',
+  'volume-move',
+  'volume-reset',
+  'volume-switch',
+  'volume-seed',
+] as const;
+export type SequentialKind = (typeof sequentialKinds)[number];
 
 /** The longest `detail` of a step. */
 export const STEP_DETAIL_MAX = 4_096;
@@ -46,6 +79,8 @@ export const StepRecord = Type.Object({
   ...shown,
   /** The error code, if it has failed or was cancelled. */
   code: Type.Optional(Type.String({ maxLength: 64 })),
+  /** True if a user has cancelled what the step waited for, such as its child operation, and not the step's own operation. */
+  isChildCancelled: Type.Optional(Type.Boolean()),
   /** True once a step that waits for its turn may have changed something. */
   hasBegun: Type.Optional(Type.Boolean()),
   /** The agent process that alone may run its host task. */
@@ -56,6 +91,32 @@ export const StepRecord = Type.Object({
   result: Type.Optional(Type.String()),
 });
 export type StepRecord = Type.Static<typeof StepRecord>;
+
+/**
+ * What a sequential operation tells other code about its progress, so that no decision depends on the name or the text of a step.
+ * Its steps set these fields, and each keeps its value until a step changes it. The API does not show them.
+ */
+export const OperationFacts = Type.Partial(
+  Type.Object({
+    /** It has begun to stop apps, or waits for them on the new host of their volumes. */
+    hasStoppedApps: Type.Boolean(),
+    /** A restore lets the apps that it has stopped start again. */
+    hasReleasedApps: Type.Boolean(),
+    /** A backup is copying volumes in the mode `stop`. */
+    isCopyingStoppedApps: Type.Boolean(),
+    /** A push has begun its builds, and has not asked for a confirmation since. */
+    isBuilding: Type.Boolean(),
+    /** A push is waiting for its builds or for a confirmation. Its state says that already, so it shows no reason. */
+    isWaitExpected: Type.Boolean(),
+    /** A push has failed only because a forge, a registry or a host did not respond. */
+    hasFailedByOutage: Type.Boolean(),
+    /** The databases in the dump of an import, of which a user must choose one. */
+    databaseChoices: Type.Array(Type.String()),
+    /** The hosts that a reboot has left out because its window had closed. */
+    missedHostIds: Type.Array(HostIdSchema),
+  }),
+);
+export type OperationFacts = Type.Static<typeof OperationFacts>;
 
 /** Says more than its state about a step that follows a container or a copy of data. */
 const StepPhase = Type.Enum([

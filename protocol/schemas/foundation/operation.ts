@@ -17,7 +17,15 @@ import {
 import { Role } from './credential.ts';
 import { CodedMessage, codedDetail, detailOf } from './message.ts';
 import type { SequentialKind } from './operation-step.ts';
-import { ChildOperation, OperationSubject, progressFields, StepRecord, sequentialKinds } from './operation-step.ts';
+import {
+  ChildOperation,
+  OperationFacts,
+  OperationSubject,
+  progressFields,
+  Step,
+  StepRecord,
+  sequentialKinds,
+} from './operation-step.ts';
 
 /** The rule that made a host refuse replicas, or made the auctioneer exclude the host. */
 export const RefusalRule = Type.Union([
@@ -199,6 +207,7 @@ const sequential = {
 export const SequentialRecord = Type.Object({
   ...sequential,
   steps: Type.Array(StepRecord),
+  facts: Type.Optional(OperationFacts),
   /** What its user should know. A failure appends them to the problem. */
   notes: Type.Optional(Type.Array(detailOf(1_024), { maxItems: 32 })),
 });
@@ -366,7 +375,21 @@ export const MoveOperation = Type.Object(
 export type MoveOperation = Type.Static<typeof MoveOperation>;
 
 export const SequentialOperation = Type.Object(
-  { ...sequential, ...apiFields, ...progressFields },
+  {
+    ...sequential,
+    ...apiFields,
+    ...progressFields,
+    releaseCommands: Type.Optional(
+      Type.Array(
+        Type.Object({
+          app: AppName,
+          state: Step.properties.state,
+          operationIds: Type.Array(OperationIdSchema, { description: 'Its child operations, oldest first.' }),
+        }),
+        { description: 'The release commands of a stack deploy, if it has any.' },
+      ),
+    ),
+  },
   { $id: 'SequentialOperation' },
 );
 export type SequentialOperation = Type.Static<typeof SequentialOperation>;

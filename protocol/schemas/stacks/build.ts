@@ -105,6 +105,7 @@ export const BuildDeploy = Type.Object({
     Type.Literal('skipped'),
   ]),
   operationId: Type.Optional(OperationIdSchema),
+  isAppDeleted: Type.Optional(Type.Boolean({ description: 'It has failed because a user had deleted the app.' })),
   ...detailFields,
 });
 export type BuildDeploy = Type.Static<typeof BuildDeploy>;
@@ -132,6 +133,9 @@ export const Build = Type.Object(
     state: BuildState,
     /** Why the build waits, or why it did not succeed. */
     ...detailFields,
+    hasFailedByOutage: Type.Optional(
+      Type.Boolean({ description: 'It has failed only because a forge, a registry or a host did not respond.' }),
+    ),
     attempts: Type.Array(
       Type.Object({
         claimId: ContainerIdSchema,

@@ -32,6 +32,8 @@ export const Attempt = Type.Object(
     /** Absent while the attempt is in progress. */
     outcome: Type.Optional(AttemptOutcome),
     exitCode: Type.Optional(Type.Integer()),
+    /** True if it has failed because it was stopped for a replica with a higher priority. */
+    isDisplaced: Type.Optional(Type.Boolean()),
     ...detail,
   },
   { $id: 'Attempt' },

@@ -15,9 +15,7 @@ it.each([
 
 type Parts = Parameters<typeof stagesOf>;
 const builds = [{ services: ['web'], buildId: 'b' }] as Push['builds'];
-const releaseCommand = (state: 'waiting' | 'running' | 'done' | 'failed') => [
-  { name: 'release-command web', depth: 0, state },
-];
+const releaseCommand = (state: 'waiting' | 'running' | 'done' | 'failed') => [{ app: 'web', state, operationIds: [] }];
 
 it.each<[Parts[0], Parts[1], string]>([
   [{ state: 'queued', builds: [] }, undefined, 'fetch running, rollout waiting, live waiting'],
@@ -27,22 +25,22 @@ it.each<[Parts[0], Parts[1], string]>([
   [{ state: 'succeeded', builds: [] }, undefined, 'fetch done, rollout done, live done'],
   [
     undefined,
-    { state: 'running', steps: releaseCommand('running') },
+    { state: 'running', releaseCommands: releaseCommand('running') },
     'releaseCommand running, rollout waiting, live waiting',
   ],
   [
     undefined,
-    { state: 'failed', steps: releaseCommand('failed') },
+    { state: 'failed', releaseCommands: releaseCommand('failed') },
     'releaseCommand failed, rollout skipped, live skipped',
   ],
   [
     undefined,
-    { state: 'failed', steps: releaseCommand('waiting') },
+    { state: 'failed', releaseCommands: releaseCommand('waiting') },
     'releaseCommand skipped, rollout failed, live skipped',
   ],
   [
     undefined,
-    { state: 'cancelled', steps: releaseCommand('done') },
+    { state: 'cancelled', releaseCommands: releaseCommand('done') },
     'releaseCommand done, rollout skipped, live skipped',
   ],
 ])('lists the stages of %j and %j', (push, operation, stages) =>

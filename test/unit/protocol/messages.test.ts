@@ -99,7 +99,10 @@ describe('every message code', () => {
 
   it('is used', () => {
     const isTable = (path: string) => path.startsWith('protocol/messages/') && !path.endsWith('/message.ts');
-    const files = globSync(['agent/**/*.ts', 'protocol/**/*.ts']).filter((path) => !isTable(path));
+    const isListOfVerbs = (path: string) => path.endsWith('/step-verb.ts');
+    const files = globSync(['agent/**/*.ts', 'protocol/**/*.ts']).filter(
+      (path) => !isTable(path) && !isListOfVerbs(path),
+    );
     const source = files.map((path) => readFileSync(path, 'utf8')).join('\n');
     // The code of a limit's name is built from the name that the limit is created with, and that of a call from its method.
     const literals = Object.keys(english)

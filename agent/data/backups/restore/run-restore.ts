@@ -13,7 +13,7 @@ import { findStep } from '../../../foundation/operations/core/steps.ts';
 import type { Op } from '../../../foundation/operations/op.ts';
 import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
-import { failureOf, NO_TIMEOUT, type StepOptions } from '../../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT, STOPS_APPS, type StepOptions } from '../../../foundation/operations/steps.ts';
 import { fullNameOf, keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { containersOf } from '../../../stacks/deploys/stop-stack.ts';
@@ -88,7 +88,7 @@ class Restore {
     op.undo('discard-copies', (step) => this.#discard(step));
     await runCommands(deps, op, 'restore-images', changes.images);
     const copyIds = await op.step('fill-volumes', (step) => this.#fill(step));
-    if (inPlace) await op.step('stop-stack', (step) => this.#stop(step, inPlace));
+    if (inPlace) await op.step('stop-stack', (step) => this.#stop(step, inPlace), STOPS_APPS);
     if (undo) await op.step('keep-data', (step) => this.#backUp(step, undo));
     if (!op.record.isCommitted) this.#check();
     await op.commit();
@@ -161,7 +161,7 @@ class Restore {
     return containersOf(this.#deps, stack, name).some(({ phase }) => phase !== 'completed' && phase !== 'failed');
   }
 
-  /** The start of this step tells the controllers of the apps to remove their containers. See `restoreHolding`. */
+  /** The fact `hasStoppedApps`, which this step sets, tells the controllers of the apps to remove their containers. See `restoreHolding`. */
   async #stop(step: StepScope, { apps }: InPlace): Promise<void> {
     const { records, view, volumeHost } = this.#deps;
     const { volumes } = this.#op.input;

@@ -74,7 +74,7 @@ export function startRestored(deps: RestoreDeps, op: Op<RestoreInput>, changes: 
   };
   return inTurn(
     () => runCommands(deps, op, 'prepare-stack', changes.objects),
-    () => op.step('start-stack', start),
+    () => op.step('start-stack', start, { facts: { hasReleasedApps: true } }),
   );
 }
 

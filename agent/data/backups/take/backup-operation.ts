@@ -55,7 +55,7 @@ export const defineBackup = (deps: BackupsDeps): OperationKind =>
             if (!isAllOrNothing(op.input.cause)) await waitForEnd(step, () => backupAhead(records, op.record));
             await work({ ...op.input, ...opened, deps, step, id, isOfMeshBackup: stack === undefined });
           },
-          NO_TIMEOUT,
+          { ...NO_TIMEOUT, facts: { isCopyingStoppedApps: false } },
         );
       if (stack === undefined) {
         await inStep('back-up-stacks', backUpStacks);

@@ -139,8 +139,10 @@ export class StackCopier {
       const obstacles = listVolumesNow().flatMap((volume) => this.obstacleOf(volume) ?? []);
       for (const { key } of obstacles) this.#waitingSince.set(key, this.#waitingSince.get(key) ?? nowMs);
       const awaited = obstacles.find(({ key, waitMs }) => nowMs - (this.#waitingSince.get(key) ?? 0) < waitMs);
-      if (awaited) step.progress({ status: msg('operations.retrying', { reason: awaited.error.codedMessage }) });
-      return awaited === undefined;
+      if (awaited === undefined) return true;
+      step.setFacts({ isCopyingStoppedApps: false });
+      step.progress({ status: msg('operations.retrying', { reason: awaited.error.codedMessage }) });
+      return false;
     };
     await deps.volumeHost.waitUntil(isOver, BUSY_WAIT_MS, step.signal);
   }
@@ -255,6 +257,7 @@ export class StackCopier {
     const key = `${together.id} ${hostId}`;
     const onProgress = ({ bytes = 0 }) =>
       step.progress({ bytes: sumOf([...this.#bytesByTask.set(key, bytes).values()], Number) });
+    step.setFacts({ isCopyingStoppedApps: mode === 'stop' });
     step.progress({
       status: msg(mode === 'stop' ? 'backing-up.copying-stopped' : 'backing-up.copying', {
         names: volumes.slice(0, 3).map(keyOfVolume),

@@ -7,7 +7,7 @@ import type { Container } from '../../../../protocol/schemas/foundation/host.ts'
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { staleReason } from '../../../../protocol/workloads/container-status.ts';
 import type { StepScope, Steps } from '../../../foundation/operations/step-scope.ts';
-import { failureOf, NO_TIMEOUT, type StepOptions } from '../../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT, STOPS_APPS, type StepOptions } from '../../../foundation/operations/steps.ts';
 import { pullImage } from '../../../images/registry/image-tasks.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import {
@@ -122,13 +122,14 @@ export async function toReplicated(
     await step.run({ kind: 'secret.set', stack, secret, encrypted });
     return currentOf(deps, id).version.number;
   });
-  await steps.step(`stop ${name}`, async (step) => {
+  const stop = async (step: StepScope) => {
     const { record, version } = currentOf(deps, id, number);
     const { image } = asSingleServer(version.spec, record);
     await step.write(() => describeDatabase(deps.records, { ...record, image, ha }));
     await step.run({ kind: 'app.undeploy', ...onApp(id) });
     await deleteVolumes(step, stack, haVolumesOf(deps.records, record));
-  });
+  };
+  await steps.step(`stop ${name}`, stop, STOPS_APPS);
   await steps.step(`start-replicas ${name}`, async (step) => {
     const { record, version, extras } = currentOf(deps, id, number);
     const deploy = await step.send({ ...replicatedDeployOf(version.spec, record, ha), ...extras });

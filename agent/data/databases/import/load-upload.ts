@@ -3,6 +3,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { Bytes } from '../../../foundation/mesh/byte-streams.ts';
 import type { Op } from '../../../foundation/operations/op.ts';
+import type { StepScope } from '../../../foundation/operations/step-scope.ts';
 import type { Replacement } from '../../../storage/volumes/core/database-owners.ts';
 import { drain } from '../byte-streams.ts';
 import type { ContainerTasks, Server } from '../container-tasks.ts';
@@ -47,7 +48,7 @@ export async function loadUpload(
 export async function linkedNameOf(op: Op<Replacement>, { target, names }: Loaded): Promise<string> {
   if (target !== undefined) return target;
   const chosen = () => names.find((name) => name === op.input.chosenName);
-  return op.step('choose-database', (step) =>
-    step.wait(msg('databases.waiting-for-choice', { names }), chosen, { timeoutMs: CHOICE_WAIT_MS }),
-  );
+  const wait = (step: StepScope) =>
+    step.wait(msg('databases.waiting-for-choice', { names }), chosen, { timeoutMs: CHOICE_WAIT_MS });
+  return op.step('choose-database', wait, { facts: { databaseChoices: [...names] } });
 }

@@ -1,5 +1,4 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import { type NotRebooted, RebootInput, type RebootTurn } from '../../../../protocol/schemas/fleet/reboot.ts';
 import type { StepName } from '../../../../protocol/schemas/foundation/operation-step.ts';
 import type { RecordOf } from '../../../foundation/operations/core/operation-type.ts';
@@ -30,10 +29,7 @@ export function currentTurn({ state, steps, input }: RebootRun) {
 }
 
 /** Returns the hosts that a run has left out because its window had closed. */
-export function missedHosts({ steps, input }: RebootRun): HostId[] {
-  const detail = formatMessage(msg('reboots.skip-window-closed'));
-  return input.hosts.flatMap((host) => (findStep(steps, stepOf(host))?.detail === detail ? host.id : []));
-}
+export const missedHosts = ({ facts }: Pick<RebootRun, 'facts'>): HostId[] => facts?.missedHostIds ?? [];
 
 /** Returns why a host is left out, if it is. With a package upgrade, the need for a reboot is known only afterwards. */
 export function whySkipped(

@@ -34,7 +34,9 @@ type KindOf = (
   record: OperationRecord,
 ) => { isReferenced?(view: CatalogView, record: OperationRecord): boolean } | undefined;
 
-const hasBegun = (operation: OperationRecord): boolean => !isSequential(operation) || operation.steps.length > 0;
+/** A worker gets the facts of a restore, but not its steps. */
+const hasBegun = (operation: OperationRecord): boolean =>
+  !isSequential(operation) || operation.steps.length > 0 || operation.facts?.hasStoppedApps === true;
 
 /**
  * Returns the running operation that holds a lock. Locks are part of their operation's record, so none is left when it ends.

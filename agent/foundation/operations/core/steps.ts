@@ -82,8 +82,8 @@ export function showSteps(
   nameOf: (hostId: HostId) => string,
 ): Step[] {
   const titled = (name: string) => ({ name, title: toDetail(stepTitle(name), 512) });
-  const started = steps.map(
-    ({ path, code: _code, claim: _claim, unneeded: _unneeded, hasBegun: _begun, result: _result, ...step }): Step => ({
+  const started = steps.map(withoutInternals).map(
+    ({ path, ...step }): Step => ({
       ...titled(path.at(-1) ?? ''),
       depth: path.length - 1,
       ...step,
@@ -97,6 +97,20 @@ export function showSteps(
     .filter((name) => findStep(steps, name) === undefined)
     .map((name): Step => ({ ...titled(name), depth: 0, state: isOver ? 'skipped' : 'pending' }));
   return [...started.filter(({ isUndo }) => !isUndo), ...others, ...started.filter(({ isUndo }) => isUndo)];
+}
+
+/** Leaves out the fields of a stored step that the API does not show. */
+function withoutInternals(step: StepRecord) {
+  const {
+    code: _code,
+    isChildCancelled: _child,
+    claim: _claim,
+    unneeded: _unneeded,
+    hasBegun: _begun,
+    result: _result,
+    ...shown
+  } = step;
+  return shown;
 }
 
 /** Returns the `waiting` of a controller's operation: what its first waiting step waits for. */

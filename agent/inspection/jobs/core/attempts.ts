@@ -23,7 +23,7 @@ export const hasEnded = ({ phase }: Pick<ContainerState, 'phase'>): boolean =>
   phase === 'completed' || phase === 'failed';
 
 /** Checks whether an attempt was stopped for a replica with a higher priority. */
-export const wasDisplaced = ({ codedDetail }: Attempt): boolean => codedDetail?.code === 'priorities.attempt-displaced';
+export const wasDisplaced = ({ isDisplaced }: Attempt): boolean => isDisplaced === true;
 
 /** Updates an attempt from its container. An outcome is final, except that `unknown` is corrected if the container reappears. */
 export function observeAttempt(attempt: Attempt, observed: Observed, rules: AttemptRules): Attempt {
@@ -52,7 +52,7 @@ function fromContainer(before: Attempt, container: ContainerState, rules: Attemp
   }
   const exited = { ...attempt, ...(exitCode === undefined ? {} : { exitCode }) };
   if (reason?.code === 'displaced')
-    return ended(exited, 'failed', msg('priorities.attempt-displaced', { reason: why }), now);
+    return ended({ ...exited, isDisplaced: true }, 'failed', msg('priorities.attempt-displaced', { reason: why }), now);
   // A process that exits with 0 when it is told to stop has not finished its work.
   if (container.wanted === 'stopped') {
     return !rules.isCancelled && rules.isOverdue

@@ -3,6 +3,7 @@ import { type Message, msg, toDetail } from '../../../../protocol/messages/messa
 import type { Build, BuildDeploy, BuildResult, BuildState } from '../../../../protocol/schemas/stacks/build.ts';
 import { deploysOf } from '../../../../protocol/stacks/build-summary.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
+import { isOutage } from './is-outage.ts';
 
 export const DETAIL_LENGTH_MAX = 2_048;
 const ATTEMPTS_MAX = 3;
@@ -22,7 +23,9 @@ export const runnerOf = ({ hostId, coordinatorId }: Attempt): HostId => coordina
 export function withState(build: Build, state: BuildState, nowMs: number, reason?: Message): Build {
   const { detail: _detail, codedDetail: _codedDetail, ...rest } = build;
   const next = { ...rest, state, ...(reason && toDetail(reason, DETAIL_LENGTH_MAX)) };
-  return isActive(next) ? next : { ...next, finishedAt: timestamp({ nowMs }) };
+  if (isActive(next)) return next;
+  const hasFailedByOutage = state === 'failed' && reason !== undefined && isOutage(reason);
+  return { ...next, ...(hasFailedByOutage && { hasFailedByOutage }), finishedAt: timestamp({ nowMs }) };
 }
 
 export const isDeploying = (build: Build): boolean =>

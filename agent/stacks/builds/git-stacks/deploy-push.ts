@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
+import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
@@ -12,6 +12,7 @@ import { NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { isOfHead } from '../../deploys/core/history.ts';
 import { deployIdOf, holdOf, pushesOf } from '../../deploys/core/push-states.ts';
+import { isOutage } from '../core/is-outage.ts';
 import { pushActor } from './core/push-rights.ts';
 import { OUTAGE_CODES, pushOperation, shortCommit } from './core/pushes.ts';
 import type { GitStacksDeps } from './deps.ts';
@@ -24,6 +25,11 @@ const PLAN_ATTEMPTS_MAX = 50;
 /** How long a plan is retried while the forge or the mesh does not respond. */
 const RETRY_FOR_MS = 120_000;
 const FIRST_RETRY_MS = 250;
+
+/** The options of the steps from whose facts the `deploys` module derives the state of a push. A plan follows each wait. */
+const PLANS: StepOptions = { facts: { isWaitExpected: false } };
+const BUILDS: StepOptions = { facts: { isBuilding: true, isWaitExpected: true } };
+const CONFIRMS: StepOptions = { facts: { isBuilding: false, isWaitExpected: true } };
 
 /** Takes a push from its commit to a running stack. After each wait it plans again, because the stack may have changed. */
 export const deployPush = (deps: GitStacksDeps): OperationKind =>
@@ -40,11 +46,18 @@ export const deployPush = (deps: GitStacksDeps): OperationKind =>
       const push = new PushSteps(deps, op);
       const nameOf = stepNamer(shortCommit(op.input));
       op.undo('cancel-builds', (step) => push.cancelBuilds(step));
+      op.atEnd(({ problem, notes = [] }) => {
+        if (problem) op.setFacts({ hasFailedByOutage: [problem, ...notes].map(fromDetail).some(isOutage) });
+        return [];
+      });
       for (let plans = 0; plans < PLAN_ATTEMPTS_MAX; plans++) {
-        const next = await op.step(nameOf('plan-commit'), (step) => push.plan(step), duringOutages(deps.clock));
-        if (next === 'build') await op.step(nameOf('build-commit'), (step) => push.waitForBuilds(step));
+        const next = await op.step(nameOf('plan-commit'), (step) => push.plan(step), {
+          ...duringOutages(deps.clock),
+          ...PLANS,
+        });
+        if (next === 'build') await op.step(nameOf('build-commit'), (step) => push.waitForBuilds(step), BUILDS);
         if (next === 'wait') await op.step(nameOf('queue-commit'), (step) => push.waitForStack(step));
-        if (next === 'confirm') await op.step(nameOf('confirm-commit'), (step) => push.waitForMember(step));
+        if (next === 'confirm') await op.step(nameOf('confirm-commit'), (step) => push.waitForMember(step), CONFIRMS);
         if (next !== 'deploy') continue;
         // The stack's operation has the point of no return, so the step passes a cancellation on to it.
         if (await op.step(nameOf('deploy-commit'), (step) => push.deploy(step), { isUninterruptible: true })) return;

@@ -131,7 +131,11 @@ async function stepWithoutDeploy(task: DefinitionTask, build: Built, app: string
     build.trigger !== 'manual' &&
     hasDeployedTo(deps.records, subject, app)
   )
-    return { state: 'failed', reason: msg('triggers.app-deleted', { definition: queueName(subject) }) };
+    return {
+      state: 'failed',
+      isAppDeleted: true,
+      reason: msg('triggers.app-deleted', { definition: queueName(subject) }),
+    };
   return undefined;
 }
 

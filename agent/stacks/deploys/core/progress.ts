@@ -1,5 +1,6 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
-import type { StepName, StepRecord } from '../../../../protocol/schemas/foundation/operation-step.ts';
+import type { SequentialOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Step, StepName, StepRecord } from '../../../../protocol/schemas/foundation/operation-step.ts';
 import type { AppChange } from '../../../../protocol/schemas/stacks/stack-operation.ts';
 import { findStep, isActive } from '../../../foundation/operations/core/steps.ts';
 import type { ChangeSet } from './change-set.ts';
@@ -17,10 +18,10 @@ interface Progress {
 
 export type AppProgress = AppChange & Progress;
 
-function stateOf({ state, hasBegun, codedDetail }: StepRecord): Progress['state'] {
+function stateOf({ state, hasBegun, isChildCancelled }: StepRecord): Progress['state'] {
   if (state === 'done' || state === 'skipped' || state === 'failed') return state;
   // A user who cancels a child operation makes its step fail.
-  if (codedDetail?.code === 'stacks.app-failed' || codedDetail?.code === 'release-commands.failed') return 'failed';
+  if (isChildCancelled) return 'failed';
   return hasBegun ? 'running' : 'waiting';
 }
 
@@ -51,6 +52,18 @@ export const hasEnded = ({ steps }: StackRun, ...path: StepName[]): boolean => {
 /** Checks whether a fork has yet to read some of its data. */
 export const isCopying = (operation: StackRun): boolean =>
   operation.input.copiesData === true && !hasEnded(operation, 'copy-stack');
+
+/** Lists the release commands among the steps of a deploy for clients, each with the child operations of its step and its inner steps. */
+export function summarizeSteps(steps: readonly Step[]): Pick<SequentialOperation, 'releaseCommands'> {
+  const releaseCommands = steps.flatMap(({ name, depth, state }, index) => {
+    const [verb, app = ''] = name.split(' ');
+    if (verb !== 'release-command' || depth > 0) return [];
+    const end = steps.findIndex((step, at) => at > index && step.depth === 0);
+    const own = steps.slice(index, end < 0 ? undefined : end);
+    return { app, state, operationIds: own.flatMap(({ operationIds = [] }) => operationIds) };
+  });
+  return releaseCommands.length > 0 ? { releaseCommands } : {};
+}
 
 /** Lists the apps that a deploy deletes at its end, including the jobs of release commands that the stack no longer has. */
 export const removedAppsOf = ({ input }: StackRun, { staleJobs = [] }: ChangeSet): string[] =>

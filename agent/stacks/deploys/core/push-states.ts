@@ -2,7 +2,6 @@ import type { OperationId } from '../../../../protocol/ids.ts';
 import type { Detail, Message } from '../../../../protocol/messages/message.ts';
 import { fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { OperationRecord, SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { StepName, StepRecord } from '../../../../protocol/schemas/foundation/operation-step.ts';
 import type { GitAuth } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { DeployRecord } from '../../../../protocol/schemas/stacks/deploy.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
@@ -35,16 +34,17 @@ export const isOpen = ({ state }: DeployRecord): boolean =>
 export const deployIdOf = (operation: OperationRecord | undefined): OperationId | undefined =>
   operation?.kind === 'push' ? operation.steps.flatMap(({ operationIds = [] }) => operationIds)[0] : undefined;
 
-const hasVerb = ({ path: [name = ''] }: StepRecord, verb: StepName): boolean => name.startsWith(`${verb} `);
-
 /** Returns the state of a push that has not ended, and what it waits for. */
-function progressOf({ steps, paused }: SequentialRecord): { state: Push['state']; reason?: Detail | undefined } {
+function progressOf({ steps, paused, facts = {} }: SequentialRecord): {
+  state: Push['state'];
+  reason?: Detail | undefined;
+} {
   if (paused !== undefined) return { state: 'waiting', reason: paused };
-  const wait = steps.findLast((step) => hasVerb(step, 'build-commit') || hasVerb(step, 'confirm-commit'));
   // The push lists its builds, and a confirmation ends a moment before its step does.
-  const { detail, codedDetail } = steps.find((step) => step.state === 'waiting' && step !== wait) ?? {};
+  const waiting = facts.isWaitExpected ? undefined : steps.find(({ state }) => state === 'waiting');
+  const { detail, codedDetail } = waiting ?? {};
   const reason = detail === undefined ? undefined : { detail, ...(codedDetail && { codedDetail }) };
-  return { state: wait && hasVerb(wait, 'build-commit') ? 'building' : 'queued', reason };
+  return { state: facts.isBuilding ? 'building' : 'queued', reason };
 }
 
 /** Returns a stored deploy with the state of its operation. Once its result is stored, that applies. */

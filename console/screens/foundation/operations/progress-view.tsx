@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { limits } from '../../../../protocol/limits.ts';
 import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isSequential } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useItem } from '../../../store/resource.ts';
@@ -24,7 +25,7 @@ import { ImageBuild, ReleaseCommandOutput } from './deploy-logs.tsx';
 import { DeployResult } from './deploy-result.tsx';
 import { DeployWarnings } from './deploy-warnings.tsx';
 import { RolloutPanel } from './rollout-panel.tsx';
-import { releaseCommandsOf, stagesOf } from './stages.ts';
+import { stagesOf } from './stages.ts';
 import { startedDeploys } from './started-deploys.ts';
 import { Steps } from './steps.tsx';
 import { isAppOperation } from './subject.tsx';
@@ -54,6 +55,7 @@ interface Props {
 export function ProgressView({ children, ...props }: Props & { readonly children: ComponentChildren }) {
   const { stack, push, operation } = props;
   const ofApp = operation && isAppOperation(operation) ? operation : undefined;
+  const releaseCommands = operation && isSequential(operation) ? operation.releaseCommands : undefined;
   const isDeploy = operation === undefined || DEPLOYS.includes(operation.kind);
   const { notices = push?.notices ?? [], retryLink, linking } = startedDeploys.find(linkTo(route.value.parts)) ?? {};
   const state = push?.state ?? operation?.state;
@@ -94,7 +96,7 @@ export function ProgressView({ children, ...props }: Props & { readonly children
           <Steps operation={operation} />
         </Panel>
       )}
-      {releaseCommandsOf(operation?.steps ?? []).map(({ app, operationIds }) =>
+      {releaseCommands?.map(({ app, operationIds }) =>
         operationIds.map((id) => <ReleaseCommandOutput key={id} app={app} operationId={id} />),
       )}
       {push?.builds.map((each) => (

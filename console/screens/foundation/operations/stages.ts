@@ -1,5 +1,4 @@
-import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { Step } from '../../../../protocol/schemas/foundation/operation-step.ts';
+import type { Operation, SequentialOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 
 export interface Stage {
@@ -7,19 +6,7 @@ export interface Stage {
   readonly state: 'waiting' | 'running' | 'done' | 'failed' | 'skipped';
 }
 
-type DeployStep = Pick<Step, 'name' | 'depth' | 'state' | 'operationIds'>;
-type Deploy = Pick<Operation, 'state'> & { readonly steps?: readonly DeployStep[] };
-
-/** Lists the release commands of a stack deploy, with the child operations of each one and of its inner steps. */
-export function releaseCommandsOf(steps: readonly DeployStep[]) {
-  return steps.flatMap(({ name, depth, state }, index) => {
-    const [verb, app = ''] = name.split(' ');
-    if (verb !== 'release-command' || depth > 0) return [];
-    const end = steps.findIndex((step, at) => at > index && step.depth === 0);
-    const own = steps.slice(index, end < 0 ? undefined : end);
-    return { app, state, operationIds: own.flatMap(({ operationIds = [] }) => operationIds) };
-  });
-}
+type Deploy = Pick<Operation, 'state'> & Pick<SequentialOperation, 'releaseCommands'>;
 
 /** Lists the stages of a deploy. The first one that is not done has the state of the whole deploy. */
 export function stagesOf(
@@ -27,7 +14,7 @@ export function stagesOf(
   operation: Deploy | undefined,
 ): Stage[] {
   const state = push?.state ?? operation?.state;
-  const releaseCommands = releaseCommandsOf(operation?.steps ?? []);
+  const releaseCommands = operation?.releaseCommands ?? [];
   const builds = push?.builds.length ?? 0;
   const isBuilt = push?.operationId !== undefined || state === 'waiting' || state === 'deploying';
   const hasStarted = releaseCommands.some((step) => step.state === 'running' || step.state === 'failed');

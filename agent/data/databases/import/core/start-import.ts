@@ -1,4 +1,3 @@
-import { importChoicesOf } from '../../../../../protocol/data/import-choices.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import type { CatalogView, DecideContext, Verdict } from '../../../../foundation/catalog/core/verdict.ts';
@@ -12,8 +11,9 @@ export function startImport(command: CommandOf<'database.import'>, view: Catalog
   const { stack, database: name, operationId: id, databaseName: chosenName = '' } = command;
   if (id === undefined) return replaceData(command, view, context);
   const operation = databaseOperationOf(view, { stack, name });
-  const names = databaseImport.is(operation) && operation.id === id ? operation.steps.flatMap(importChoicesOf) : [];
-  if (!databaseImport.is(operation) || names.length === 0 || names.includes(operation.input.chosenName ?? ''))
+  const isRunning = databaseImport.is(operation) && operation.id === id && operation.problem === undefined;
+  const names = isRunning ? (operation.facts?.databaseChoices ?? []) : [];
+  if (!isRunning || names.length === 0 || names.includes(operation.input.chosenName ?? ''))
     return refuseField('conflict', '/operationId', msg('databases.not-asking', { id }));
   if (!names.includes(chosenName))
     return refuseField('invalid-request', '/databaseName', msg('databases.choose-one', { names }));

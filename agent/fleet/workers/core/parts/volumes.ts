@@ -1,7 +1,6 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
 import { isRestore } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { SequentialRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
-import type { StepRecord } from '../../../../../protocol/schemas/foundation/operation-step.ts';
 import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
 import { runningBackups } from '../../../../data/backups/core/operations.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
@@ -132,10 +131,10 @@ function stateOf(catalog: CatalogView, stack: string, name: string): ViewRecord[
 
 /** A worker needs only to know which operation runs, on which volumes and hosts, and how far the restore of a stack is. */
 function redacted(operation: VolumeWork): SequentialRecord {
-  const { updatedAt: _updatedAt, problem: _problem, ...rest } = operation;
+  const { updatedAt: _updatedAt, problem: _problem, facts: _facts, ...rest } = operation;
   if (isRestore(operation)) {
-    const stop: StepRecord = { path: ['stop-stack'], state: 'running', since: operation.createdAt };
-    return { ...rest, actor: '', input: { volumes: [] }, steps: hasStoppedApps(operation) ? [stop] : [], notes: [] };
+    const facts = { hasStoppedApps: hasStoppedApps(operation) };
+    return { ...rest, actor: '', input: { volumes: [] }, steps: [], facts, notes: [] };
   }
   const { volumes, hostName } = operation.input;
   const input = volumeMove.is(operation) ? operation.input : { volumes, hostName };

@@ -1,6 +1,5 @@
 import type { ErrorCode } from '../../../../../protocol/errors.ts';
-import type { MessageCode } from '../../../../../protocol/messages/english.ts';
-import { fromDetail, type Message, msg } from '../../../../../protocol/messages/message.ts';
+import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import { GitHead, type Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import {
@@ -71,33 +70,6 @@ export function addPush(
 /** The errors that say only that the forge or the mesh is not available at this moment. */
 export const OUTAGE_CODES: ReadonlySet<string> = new Set<ErrorCode>(['git-unavailable', ...transientCodes]);
 
-/** A plan or a build keeps only the message of such a failure, not its error code. */
-const OUTAGES: ReadonlySet<string> = new Set<MessageCode>([
-  'apps.resolve-timed-out',
-  'build-source.fetch-failed',
-  'build-source.lfs-connection',
-  'build-source.offline',
-  'build-source.unknown-host',
-  'images.not-replicated',
-  'mesh.host-timed-out',
-  'placement.engine-unreachable',
-  'placement.host-dead',
-  'placement.host-left',
-  'placement.no-response',
-  'placement.shutting-down',
-  'registry.upstream-offline',
-  'registry.upstream-unreachable',
-  'volumes.host-down',
-  'volumes.host-unavailable',
-]);
-
-/** Checks whether a reason says that a forge, a registry or a host did not respond. */
-export const isOutage = ({ code, params }: Message): boolean =>
-  OUTAGES.has(code) ||
-  Object.values(params)
-    .flat()
-    .some((param) => typeof param === 'object' && isOutage(param));
-
 /** Checks whether the latest push was that of a head, and has ended through no fault of its commit. The next poll queues it again. */
 export function deservesRetry(view: CatalogView, stack: string, head: GitHead | undefined): boolean {
   const all = pushesOf(view, stack);
@@ -105,11 +77,13 @@ export function deservesRetry(view: CatalogView, stack: string, head: GitHead | 
   if (push === undefined || !isSameHead(head, push) || rollbackSince(view, stack, push.commit)) return false;
   // It has lost against the other side of a partition.
   if (push.state === 'superseded') return true;
-  const { problem } = readOperation(view, push.id) ?? {};
+  const operation = readOperation(view, push.id);
+  if (!pushOperation.is(operation)) return false;
+  const { problem, facts } = operation;
   if (push.state !== 'failed' || !problem || push.operationId !== undefined || push.createdBy !== undefined)
     return false;
   const tries = all.filter(({ commit }) => commit === push.commit).length;
-  return tries < TRIES_PER_COMMIT && (OUTAGE_CODES.has(problem.code) || isOutage(fromDetail(problem)));
+  return tries < TRIES_PER_COMMIT && (OUTAGE_CODES.has(problem.code) || facts?.hasFailedByOutage === true);
 }
 
 export function queuePush(

@@ -1,4 +1,3 @@
-import { fromDetail } from '../../../../../protocol/messages/message.ts';
 import type { Build } from '../../../../../protocol/schemas/stacks/build.ts';
 import type { BuildDefinition } from '../../../../../protocol/schemas/stacks/build-definition.ts';
 import { deploysOf } from '../../../../../protocol/stacks/build-summary.ts';
@@ -6,7 +5,7 @@ import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts
 import { isActive } from '../../core/progress.ts';
 import { buildsOf, mayReuse } from '../../core/queue.ts';
 import { matchesRef } from '../../core/refs.ts';
-import { isOutage, TRIES_PER_COMMIT } from '../../git-stacks/core/pushes.ts';
+import { TRIES_PER_COMMIT } from '../../git-stacks/core/pushes.ts';
 import { queueKey } from '../../records.ts';
 import type { GitRef } from '../../source/git.ts';
 
@@ -35,10 +34,10 @@ export const isBuilt = (history: readonly GitBuild[], head: GitRef): boolean =>
 
 /** Checks whether the automatic build of a head has failed only because a forge, a registry or a host did not respond. */
 export function deservesRetry(history: readonly GitBuild[], head: GitRef): boolean {
-  const { state, trigger, codedDetail } = lastBuildOf(history, head) ?? {};
-  if (state !== 'failed' || trigger === 'manual' || codedDetail === undefined) return false;
+  const { trigger, hasFailedByOutage } = lastBuildOf(history, head) ?? {};
+  if (!hasFailedByOutage || trigger === 'manual') return false;
   const tries = history.filter(({ source }) => source.commit === head.commit).length;
-  return tries < TRIES_PER_COMMIT && isOutage(fromDetail({ detail: '', codedDetail }));
+  return tries < TRIES_PER_COMMIT;
 }
 
 /** Checks the builds of a definition, or the pushes of a stack. */

@@ -14,7 +14,7 @@ import { type GitBuild, historyOf, isGitBuild } from './build-history.ts';
 import type { DefinitionSubject } from './subjects.ts';
 
 /** The next state of a build's deploy. */
-export type DeployStep = Pick<BuildDeploy, 'state' | 'operationId'> & { readonly reason?: Message };
+export type DeployStep = Pick<BuildDeploy, 'state' | 'operationId' | 'isAppDeleted'> & { readonly reason?: Message };
 
 export const commitOf = ({ id, source: { ref, commit } }: GitBuild) => ({ id, ref, commit });
 
@@ -48,10 +48,7 @@ export const hasDeployedTo = (view: CatalogView, definition: BuildDefinition, na
   historyOf(view, definition)
     .filter(({ finishedAt = '' }) => finishedAt > definition.updatedAt)
     .flatMap(deploysOf)
-    .some(
-      ({ app, state, codedDetail }) =>
-        app === name && (state === 'succeeded' || codedDetail?.code === 'triggers.app-deleted'),
-    );
+    .some(({ app, state, isAppDeleted }) => app === name && (state === 'succeeded' || isAppDeleted));
 
 /** Returns the commit that an image was built from by any definition of the stack, or else the one that this definition last deployed. */
 export function deployedCommit(
