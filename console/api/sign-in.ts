@@ -19,11 +19,11 @@ export async function signInWith(value: string): Promise<void> {
     const { code, codedDetail } = problemOf(error);
     throw code === 'unauthenticated' && codedDetail?.code !== 'users.sso-expired' ? refused() : error;
   }
-  adoptToken({ token: value });
+  storeToken({ token: value });
 }
 
 /** Stores a valid token for this tab, and drops what was loaded with an earlier one. */
-export function adoptToken({ token }: { readonly token: string }): void {
+export function storeToken({ token }: { readonly token: string }): void {
   clearCache();
   signIn(token);
 }
@@ -31,7 +31,7 @@ export function adoptToken({ token }: { readonly token: string }): void {
 /** Starts a session. @throws ApiProblem */
 export async function signInWithPassword(user: string, password: string, code?: string): Promise<void> {
   try {
-    adoptToken(await call('createSession', { body: { user, password, code } }));
+    storeToken(await call('createSession', { body: { user, password, code } }));
   } catch (error) {
     throw new ApiProblem({ ...problemOf(error), title: t('signIn.failed') });
   }
@@ -53,7 +53,7 @@ export async function finishOidc(): Promise<void> {
   const query = location.search;
   sessionStorage.removeItem(OIDC_KEY);
   replaceUrl(`/${hash || '#/'}`);
-  adoptToken(await call('finishOidcSignIn', { body: { flow, query } }));
+  storeToken(await call('finishOidcSignIn', { body: { flow, query } }));
 }
 
 /** Ends the session on all hosts. The browser forgets the token even if the member does not respond. */

@@ -31,5 +31,5 @@ export const backups = {
     "The token's mesh was not restored from a backup of this host's mesh. This host is unchanged. Remove {name} from the token's mesh.",
   'backups.rejoin-interrupted': 'Rejoining was interrupted. Run the same command again.',
   'backups.event-finished': 'The restore is finished, and scheduling has resumed',
-  'backups.event-adopted': '{host} rejoined. Containers adopted: {adopted}. Unmatched and kept: {unmatched}',
+  'backups.event-rejoined': '{host} rejoined. Containers matched: {matched}. Unmatched and kept: {unmatched}',
 } as const;

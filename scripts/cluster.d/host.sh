@@ -80,7 +80,7 @@ host_spawn() { # HOST UNIT COMMAND...
   (
     cgroup_join "$host" "$unit"
     process_detach "$DATA/$host/$unit.log"
-    # The inner shell exits at once, so the host's pid 1 adopts the daemon and reaps it as soon as it dies.
+    # The inner shell exits at once, so the host's pid 1 inherits the daemon and reaps it as soon as it dies.
     exec nsenter --target "$init" --mount --pid --uts --ipc --net -- \
       sh -c "$IN_BACKGROUND" sh "${starter[@]}" "$STATE/$host/$unit" "$@"
   )

@@ -100,7 +100,7 @@ export const COMPLEX_FUNCTIONS: readonly string[] = [
   'agent/workloads/apps/core/deploy/replacements.ts planReplacements',
   'agent/workloads/apps/core/moves/evaluate-moves.ts evaluateDrain',
   'agent/workloads/placement/core/filter.ts refuseHost',
-  'agent/workloads/runtime/core/adopt.ts adopt',
+  'agent/workloads/runtime/core/recover.ts recover',
   'agent/workloads/runtime/core/exits.ts onExit',
   'agent/workloads/runtime/core/extras.ts supervise',
   'agent/workloads/runtime/core/report.ts statusReason',

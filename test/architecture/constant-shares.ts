@@ -90,7 +90,7 @@ export const notShared = {
     runtime/disk-pressure:SCANS_MAX registry/replicator:TAGS_MAX
     builds/plan-check:BUILDS_PER_CHECK_MAX registry/garbage-collector:WRITES_MAX
     blobs/replica-reconciler:HANDED_OFF_MAX blobs/replica-reconciler:RELEASED_MAX ingress/route-maintenance:WRITES_MAX
-    ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX
+    ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:MERGED_MAX
     catalog/values-under:DELETES_MAX`,
   'applies to one item, request or connection': `
     hosts/controller-health:FAILURES_MAX hosts/uplink-candidates:CANDIDATES_MAX mesh/relay:HOPS_MAX mesh/worker-gate:OPEN_MAX

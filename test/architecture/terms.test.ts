@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { root } from './import-graph.ts';
+import { moduleOf, root, sourcesIn } from './import-graph.ts';
 
 /** Phrases that give a second meaning to a term of the glossary in docs/start/concepts.md, with what to write instead. */
 const REPLACEMENTS = [
@@ -30,4 +30,20 @@ it('code and docs use each term of the glossary for one thing', () => {
       .map(({ file }) => `${file}: replace "${phrase}" with "${replacement}"`);
   });
   expect(found).toEqual([]);
+});
+
+/** The modules that perform an adoption, or that treat what was adopted differently. */
+const KNOWS_ADOPTIONS =
+  /^(cli|daemon|data\/|fleet\/adoption|foundation\/access|stacks\/deploys|storage\/volumes|tenancy\/|traffic\/ingress)/;
+
+// An agent *recovers* its own containers, a restored mesh *matches* them, and versions are *merged*.
+it('the agent says "adopt" only for taking over what a user has run without Shoal', () => {
+  const misuses = sourcesIn('agent').filter((file) => {
+    if (KNOWS_ADOPTIONS.test(moduleOf(file)) && !/mesh-restore|integrity/.test(file)) return false;
+    // `DisposableStack` has a method of that name.
+    const text = readFileSync(join(root, file), 'utf8').replaceAll(/\b(cleanup|opened|stack|started)\.adopt\(/g, '');
+    // The runtime keeps the settings of an adopted app.
+    return (moduleOf(file) === 'workloads/runtime' ? /\b[Aa]dopts?\b/ : /adopt|Adopt/).test(text);
+  });
+  expect(misuses).toEqual([]);
 });

@@ -71,7 +71,7 @@ const ALLOWED = {
     'agent/cli/commands/foundation/host.ts',
     'agent/cli/commands/health/doctor.ts',
     'agent/cli/commands/workloads/drain.ts',
-    'agent/data/backups/mesh-restore/core/adoption.ts',
+    'agent/data/backups/mesh-restore/core/match-containers.ts',
     'agent/data/backups/mesh-restore/report.ts',
     'agent/fleet/whatif/core/remedies.ts',
     'agent/foundation/hosts/create-api.ts',

@@ -207,7 +207,7 @@ export class FakePlatform implements Platform {
       notices: [],
     }),
   };
-  restoreStatus: Platform['restoreStatus'] = () => ({ state: 'none', missingHosts: [], adopted: 0, unmatched: [] });
+  restoreStatus: Platform['restoreStatus'] = () => ({ state: 'none', missingHosts: [], matched: 0, unmatched: [] });
   meshKeyStatus: Platform['meshKeyStatus'] = async () => ({
     id: '3f9a1c0e7b2d4a65',
     isRotationSuggested: false,

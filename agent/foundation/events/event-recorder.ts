@@ -78,7 +78,7 @@ export class EventRecorder {
    *
    * @param hasRoom decides whether an event that uses no team's share may displace those of others
    */
-  adopt(sent: Event, hasRoom: () => boolean): Write {
+  accept(sent: Event, hasRoom: () => boolean): Write {
     const { kind, message, codedMessage, source, actor, host, stack, app, container, operation } = sent;
     const fields = { kind, message, codedMessage, source, actor, host, stack, app, container, operation };
     const value = { ...fields, ...this.#stamp() };

@@ -8,7 +8,7 @@ import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { isLost } from '../../foundation/docker/engine.ts';
 import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { controlledAmong } from '../../workloads/apps/core/restore-pause.ts';
-import { adoptionRecords } from '../../workloads/apps/records.ts';
+import { rejoinRecords } from '../../workloads/apps/records.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
 import { CHECK_MS, CopyMeasurer } from './copy-measurer.ts';
@@ -234,7 +234,7 @@ export class CopyReconciler {
     const keysOn = (owner: string) => byHost.get(owner).map(({ key }) => key);
     controllers.define({
       name: 'volume-copies',
-      watches: [ofVolume, ofContainers, watch(hostChanges.members), watchRecords(catalog, [adoptionRecords])],
+      watches: [ofVolume, ofContainers, watch(hostChanges.members), watchRecords(catalog, [rejoinRecords])],
       keys: () => byHost.terms().filter(mayBeHere).flatMap(keysOn),
       requires: ['synced'],
       debounceMs: 200,

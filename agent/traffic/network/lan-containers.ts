@@ -85,11 +85,11 @@ export class LanContainers {
     if (lan === undefined) return undefined;
     if (outsidePauseOf({ get: (key) => catalog.get(key)?.value }))
       throw new ShoalError('create-failed', msg('offsite-restore.lan-paused', { network: lan.name }));
-    this.adopt(identity.containerId);
+    this.track(identity.containerId);
     return leases.acquire(lan.name, identity.containerId, signal);
   }
 
-  adopt(containerId: ContainerId): void {
+  track(containerId: ContainerId): void {
     this.#holders.add(containerId);
   }
 

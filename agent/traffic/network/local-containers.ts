@@ -59,7 +59,7 @@ export interface LocalContainersDeps extends WithExtensions {
     'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'apps' | 'mayHaveRoute'
   >;
   readonly desired: Pick<DesiredApps, 'leaseChanged'>;
-  readonly lan: Pick<LanContainers, 'attach' | 'adopt' | 'release' | 'connect' | 'connectOutside' | 'addRoute'>;
+  readonly lan: Pick<LanContainers, 'attach' | 'track' | 'release' | 'connect' | 'connectOutside' | 'addRoute'>;
   readonly ports: Pick<PortBinder, 'add' | 'remove' | 'guardStart'>;
   readonly withdrawals: Pick<Withdrawals, 'withdraw'>;
   readonly clock: Clock;
@@ -145,7 +145,7 @@ export class LocalContainers implements ContainerNetwork {
       });
     await this.#ensuring;
     const lanAddress = await this.#deps.lan.attach(identity, signal);
-    if (lanAddress !== undefined) this.adopt(identity, { address, lanAddress });
+    if (lanAddress !== undefined) this.track(identity, { address, lanAddress });
     const network = { network: DOCKER_NETWORK, address };
     if (!hasDnsSettings(identity.spec)) return { network, resolver };
     // Docker refuses to create a container with a mount whose source does not exist yet.
@@ -153,11 +153,11 @@ export class LocalContainers implements ContainerNetwork {
     return { network, resolver: { ...resolver, resolvConfPath: ownResolvConfPath(status.resolvConfPath, address) } };
   }
 
-  adopt(identity: ContainerIdentity, addresses: ContainerAddresses): void {
+  track(identity: ContainerIdentity, addresses: ContainerAddresses): void {
     if (addresses.address === undefined) return;
     this.#leases.set(identity.containerId, { ...addresses, identity });
     this.#deps.ports.add(identity, addresses.address);
-    if (addresses.lanAddress !== undefined) this.#deps.lan.adopt(identity.containerId);
+    if (addresses.lanAddress !== undefined) this.#deps.lan.track(identity.containerId);
     this.#leaseChanged(identity);
   }
 
@@ -237,7 +237,7 @@ export class LocalContainers implements ContainerNetwork {
     const address = nextContainerAddress(subnet, this.#lastAddress, taken);
     if (address === undefined) throw new ShoalError('create-failed', exhausted(subnet));
     this.#lastAddress = address;
-    this.adopt(identity, { address });
+    this.track(identity, { address });
     return address;
   }
 

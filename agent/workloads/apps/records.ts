@@ -1,5 +1,5 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
-import { AdoptionRecord, RestoreRecord } from '../../../protocol/schemas/data/backups/mesh-restore.ts';
+import { RejoinRecord, RestoreRecord } from '../../../protocol/schemas/data/backups/mesh-restore.ts';
 import { Quota } from '../../../protocol/schemas/tenancy/quota.ts';
 import { App } from '../../../protocol/schemas/workloads/app.ts';
 import { LastTick } from '../../../protocol/schemas/workloads/cron.ts';
@@ -128,9 +128,9 @@ export const restoreRecord = defineRecordKind({
   isDroppedByRestore: true,
 });
 
-export const adoptionRecords = defineRecordKind({
-  name: 'adoptions',
-  schema: AdoptionRecord,
+export const rejoinRecords = defineRecordKind({
+  name: 'rejoins',
+  schema: RejoinRecord,
   path: (hostId: string) => hostId,
   idOf: ({ hostId }) => [hostId] as const,
   topics: ['members'],

@@ -12,13 +12,13 @@ import { memoryCapacity } from '../placement/core/capacity.ts';
 import { entryBytesOf } from '../placement/core/entry-bytes.ts';
 import {
   type AwardResult,
-  adopt,
   award,
   claimReservation,
   createLedger,
   expire,
   free,
   type Ledger,
+  recover,
   release,
   setCapacity,
   setMemoryUse,
@@ -211,7 +211,7 @@ export class Bidder {
   }
 
   /** Adds claims for containers that already exist on the engine. */
-  adopt(identities: readonly ContainerIdentity[]): void {
+  recover(identities: readonly ContainerIdentity[]): void {
     const claims = identities.map(({ containerId, stack, app, appUid, cluster, spec, ports }) => {
       return {
         containerId,
@@ -222,13 +222,13 @@ export class Bidder {
         ports,
       };
     });
-    adopt(this.ledger, claims);
+    recover(this.ledger, claims);
   }
 
   /** Updates claims after limits were changed with `docker update`. */
   refresh(identities: readonly ContainerIdentity[]): void {
     const { claims } = this.ledger;
-    this.adopt(identities.filter(({ containerId }) => claims.has(containerId)));
+    this.recover(identities.filter(({ containerId }) => claims.has(containerId)));
   }
 
   /** Counts containers that use more memory than they reserve at their measured use. */
@@ -244,7 +244,7 @@ export class Bidder {
   /** Updates the unmanaged containers and their host ports, and recalculates the allocatable memory. */
   setUnmanaged(unmanaged: readonly UnmanagedContainer[], ports: ReadonlySet<PortKey>): void {
     const { memoryCapacityBytes: totalBytes, reserveBytes } = this.#capacity;
-    // One without a limit counts as much as it would as an app, so that a busy host has room to adopt it.
+    // One without a limit counts as much as it would as an app, so that a busy host has room for its adoption.
     const capacity = memoryCapacity({ totalBytes, reserveBytes, unmanaged, unlimitedBytes: DEFAULT_RESERVATION_BYTES });
     this.#unmanagedBytes = capacity.unmanagedBytes;
     this.#unmanagedCount = unmanaged.length;

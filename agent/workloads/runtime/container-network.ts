@@ -19,7 +19,7 @@ export interface ContainerNetwork {
    */
   attach(identity: ContainerIdentity, signal: AbortSignal): Promise<NetworkSetup>;
   /** Registers the addresses of a container that was found on the engine. */
-  adopt(identity: ContainerIdentity, addresses: ContainerAddresses): void;
+  track(identity: ContainerIdentity, addresses: ContainerAddresses): void;
   addressesOf(containerId: ContainerId): ContainerAddresses;
   /** Resolves once this host's firewall knows the container. @throws ShoalError create-failed */
   beforeStart(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void>;

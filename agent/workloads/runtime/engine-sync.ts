@@ -77,11 +77,11 @@ export class EngineSync {
       .map((container) => withExitCause(container, snapshot))
       .toArray();
     const unknown = own.filter(({ identity }) => supervisor.isNew(identity.containerId, mark));
-    bidder.adopt(unknown.map(({ identity }) => identity));
+    bidder.recover(unknown.map(({ identity }) => identity));
     bidder.refresh(own.map(({ identity }) => identity));
     this.#reconcileKnown(own, mark, isAfterLoss);
     this.#deps.extras.reconcile(classified.extras, () => {
-      for (const container of unknown) this.#adopt(container);
+      for (const container of unknown) this.#recover(container);
     });
     state.hasListed = true;
 
@@ -113,14 +113,14 @@ export class EngineSync {
   }
 
   /** Begins to supervise a container that Docker has, with what the previous agent process has stored about it. */
-  #adopt({ identity, observed, addresses }: OwnContainer): void {
+  #recover({ identity, observed, addresses }: OwnContainer): void {
     const { options, supervisor, changedFiles, ports, wanted, last } = this.#deps;
     const { containerId } = identity;
-    options.containerNetwork?.()?.adopt(identity, addresses);
+    options.containerNetwork?.()?.track(identity, addresses);
     const lastReport = last.get(containerId);
     changedFiles.watch(identity, lastReport?.changedFiles);
     if (lastReport?.ready === true) ports.pass(containerId);
-    supervisor.adopt(identity, observed, wanted.get(containerId), lastReport);
+    supervisor.recover(identity, observed, wanted.get(containerId), lastReport);
   }
 
   #onEvent(event: EngineEvent): void {

@@ -61,10 +61,10 @@ export class ExtraSupervisor {
     for (const replica of this.#replicas.values()) replica.cancelTimer();
   }
 
-  /** Applies a container list: replicas that `adopt` finds start from it, and containers without a replica are removed. */
-  reconcile(listed: ReadonlyMap<ContainerId, Seen>, adopt: () => void): void {
+  /** Applies a container list: replicas that `recover` finds start from it, and containers without a replica are removed. */
+  reconcile(listed: ReadonlyMap<ContainerId, Seen>, recover: () => void): void {
     this.#listed = listed;
-    adopt();
+    recover();
     this.#listed = undefined;
     for (const [containerId, { main }] of this.#replicas) {
       const isAnyUp = [...(listed.get(containerId)?.values() ?? [])].some(({ state }) => state === 'up');

@@ -20,7 +20,7 @@ import { buildRecord, type RecordListener } from './record-feed.ts';
 /*
  * This is the entry point of a host's runtime. `HostComponents` creates the components that do the work.
  *
- * - Docker is the source of truth. A starting agent adopts the containers it finds, and a stopping agent leaves them running.
+ * - Docker is the source of truth. A starting agent recovers the containers it finds, and a stopping agent leaves them running.
  * - A container begins with a bid, which reserves resources. The award turns that reservation into a claim and a state machine.
  * - A request changes the desired state of a container, and returns without waiting for Docker. A user's stop is stored first, so
  *   that it survives a restart of the agent.
@@ -42,7 +42,7 @@ export class HostAgent implements HostService {
     this.#components = new HostComponents(options, this.#state, this);
   }
 
-  /** Adopts existing containers. If the engine is unreachable, it still resolves, then keeps reconnecting and refuses to bid. */
+  /** Recovers existing containers. If the engine is unreachable, it still resolves, then keeps reconnecting and refuses to bid. */
   async start(): Promise<void> {
     const { machine, capacity = {} } = this.#options;
     const { last, wanted, diskGuard, bidder, watcher, feed } = this.#components;

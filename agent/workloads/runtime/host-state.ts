@@ -10,7 +10,7 @@ export class HostState {
   /** It is `unknown` until Docker has responded for the first time. */
   engine: 'unknown' | 'ready' | 'lost' = 'unknown';
   engineVersion = '';
-  /** True once the supervisor has adopted the containers of Docker's first list. */
+  /** True once the supervisor has recovered the containers of Docker's first list. */
   hasListed = false;
   /** The containers of the last list that are not Shoal's. */
   unmanaged: readonly UnmanagedContainer[] = [];

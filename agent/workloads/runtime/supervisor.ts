@@ -4,7 +4,6 @@ import type { ContainerState } from '../../../protocol/schemas/foundation/host.t
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';
 import { fairEvictions } from '../../foundation/lib/core/fair-evictions.ts';
-import { adopt } from './core/adopt.ts';
 import {
   type ContainerIdentity,
   type DesiredState,
@@ -16,6 +15,7 @@ import {
   runsOnce,
 } from './core/container.ts';
 import type { ContainerEvent, Effect, ObservedState, TimelineKind } from './core/messages.ts';
+import { recover } from './core/recover.ts';
 import { step } from './core/step.ts';
 
 /** Limit on the failed containers in the host record. */
@@ -76,7 +76,7 @@ export class Supervisor {
     return this.#entries.get(id)?.container;
   }
 
-  /** Checks whether a listed container should be adopted: it is unknown, and was not removed after the list was requested. */
+  /** Checks whether a listed container should be recovered: it is unknown, and was not removed after the list was requested. */
   isNew(id: ContainerId, changesBefore: number): boolean {
     return !this.#entries.has(id) && (this.#gone.get(id) ?? 0) <= changesBefore;
   }
@@ -96,13 +96,13 @@ export class Supervisor {
   }
 
   /** Adds a managed container that was found on the engine. */
-  adopt(
+  recover(
     identity: ContainerIdentity,
     observed: ObservedState,
     wanted: DesiredState,
     last: ContainerState | undefined,
   ): void {
-    const { container, effects } = adopt(identity, observed, wanted, this.#context(), last);
+    const { container, effects } = recover(identity, observed, wanted, this.#context(), last);
     this.#settle(this.#insert(container), effects, false);
   }
 

@@ -137,7 +137,7 @@ it('resumes a restored mesh', async () => {
     delegation: [],
   };
   mesh.restoreReport = async () => report;
-  mesh.restoreStatus = () => ({ state: 'none', hasReport: true, missingHosts: [], adopted: 0, unmatched: [] });
+  mesh.restoreStatus = () => ({ state: 'none', hasReport: true, missingHosts: [], matched: 0, unmatched: [] });
   await visit('settings?tab=backups');
   for (const text of ['No host can run it', '192.0.2.7']) await page.getByText(text).waitFor();
   await button('Resume').click();

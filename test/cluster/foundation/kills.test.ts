@@ -79,22 +79,22 @@ describe('kill -9 of an agent', () => {
     await waitForReplicas(all, 'created', 12);
   });
 
-  it('followed by a restart: it adopts its containers without restarting them', async () => {
+  it('followed by a restart: it recovers its containers without restarting them', async () => {
     const victim = cluster.host(3);
     const observer = cluster.host(4);
-    await deployed(observer, 'team/adopted', { replicas: 4 });
+    await deployed(observer, 'team/recovered', { replicas: 4 });
     // On a busy machine, the restart can take so long that the others consider the host lost.
-    await observer.api('PUT', pathOf('team/adopted'), { body: { onHostLoss: { replace: 'never', afterMs: 0 } } });
-    const before = await waitForReplicas(all, 'adopted', 4);
+    await observer.api('PUT', pathOf('team/recovered'), { body: { onHostLoss: { replace: 'never', afterMs: 0 } } });
+    const before = await waitForReplicas(all, 'recovered', 4);
     await kill(victim);
     await start(victim);
-    const isAdopted = ({ hostName, phase, ready }: Container) =>
+    const isRecovered = ({ hostName, phase, ready }: Container) =>
       hostName === victim.name && phase === 'running' && ready;
     await waitFor('its own record to show them', async () =>
-      (await containersOf(victim, 'team/adopted')).some(isAdopted),
+      (await containersOf(victim, 'team/recovered')).some(isRecovered),
     );
     await allSee(others(victim), victim.name, 'alive');
-    expect(await replicasOn(all, 'adopted')).toEqual(before);
+    expect(await replicasOn(all, 'recovered')).toEqual(before);
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { restoreStatus } from '../../../agent/data/backups/mesh-restore/core/adoption.ts';
+import { restoreStatus } from '../../../agent/data/backups/mesh-restore/core/match-containers.ts';
 import { overlay } from '../../../agent/foundation/catalog/core/overlay.ts';
 import { restoreRecord } from '../../../agent/workloads/apps/records.ts';
 import { FakeApi } from './api-fake.ts';

@@ -109,7 +109,7 @@ async function showStatus(session: Session, flags: { readonly wait?: boolean }):
     ['state', status.state],
     ['backup of', status.backedUpAt ?? ''],
     ['missing hosts', status.missingHosts.join(' ') || 'none'],
-    ['adopted containers', String(status.adopted)],
+    ['matched containers', String(status.matched)],
   ] as const;
   session.lines(fieldLines(fields, session.paint));
   session.table(

@@ -10,9 +10,9 @@ import { problemCheck } from '../../../foundation/hosts/extension-points.ts';
 import { outsidePauseRecord } from '../../../foundation/hosts/records.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
-import { adoptionRecords, restoreRecord } from '../../../workloads/apps/records.ts';
+import { rejoinRecords, restoreRecord } from '../../../workloads/apps/records.ts';
 import type { MeshRestoreApi } from './api.ts';
-import { restoreStatus } from './core/adoption.ts';
+import { restoreStatus } from './core/match-containers.ts';
 import type { MeshRestoreModuleDeps } from './deps.ts';
 import { findRestoreProblems } from './problems.ts';
 import { offsiteRestoreRecord } from './records.ts';
@@ -78,7 +78,7 @@ const schedulingCommands = [
 ] as const;
 
 export const meshRestoreModule = {
-  records: [restoreRecord, adoptionRecords, outsidePauseRecord, offsiteRestoreRecord],
+  records: [restoreRecord, rejoinRecords, outsidePauseRecord, offsiteRestoreRecord],
   commands: [finishCommand, resumeCommand],
   routes: [meshRestoreRoutes],
   adds: {

@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
 import type { CheckedState, Finding } from '../../../foundation/hosts/extension-points.ts';
-import { restoreStatus } from './core/adoption.ts';
+import { restoreStatus } from './core/match-containers.ts';
 
 /** Finds what a restored mesh still waits for. */
 export function* findRestoreProblems({ records }: CheckedState): Generator<Finding> {

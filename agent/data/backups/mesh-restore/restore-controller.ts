@@ -3,8 +3,8 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { type Result, watch } from '../../../foundation/lib/controllers/controller.ts';
-import { adoptionRecords, restoreRecord } from '../../../workloads/apps/records.ts';
-import { decideAdoption, missingHosts } from './core/adoption.ts';
+import { rejoinRecords, restoreRecord } from '../../../workloads/apps/records.ts';
+import { matchContainers, missingHosts } from './core/match-containers.ts';
 import type { MeshRestoreDeps } from './deps.ts';
 
 /** Time for the last host's records about volumes and images to reach every member. */
@@ -18,14 +18,14 @@ export class RestoreController {
   constructor(deps: MeshRestoreDeps) {
     this.#deps = deps;
     const { catalog, hostChanges, controllers } = deps;
-    const ifUnadopted = (hostId: HostId) =>
-      catalog.get(restoreRecord.key()) && !catalog.get(adoptionRecords.key(hostId)) ? 'all' : [];
+    const ifNotRejoined = (hostId: HostId) =>
+      catalog.get(restoreRecord.key()) && !catalog.get(rejoinRecords.key(hostId)) ? 'all' : [];
     controllers.define({
       name: 'mesh-restore',
       watches: [
-        watchRecords(catalog, [restoreRecord, adoptionRecords]),
-        watch(hostChanges.record, ({ hostId }) => ifUnadopted(hostId)),
-        watch(hostChanges.liveness, ifUnadopted),
+        watchRecords(catalog, [restoreRecord, rejoinRecords]),
+        watch(hostChanges.record, ({ hostId }) => ifNotRejoined(hostId)),
+        watch(hostChanges.liveness, ifNotRejoined),
         watch(hostChanges.members),
       ],
       stewardKey: () => restoreRecord.key(),
@@ -41,17 +41,17 @@ export class RestoreController {
     const restore = records.get(key);
     if (restore === undefined) return;
     for (const hostId of view.liveHostIds()) {
-      if (records.get(adoptionRecords.key(hostId)) || view.recordOf(hostId)?.engine.state !== 'ready') continue;
+      if (records.get(rejoinRecords.key(hostId)) || view.recordOf(hostId)?.engine.state !== 'ready') continue;
       signal.throwIfAborted();
-      const value = decideAdoption(records, hostId, view.containers());
-      await steward.change(key, () => [{ key: adoptionRecords.key(hostId), value }]);
+      const value = matchContainers(records, hostId, view.containers());
+      await steward.change(key, () => [{ key: rejoinRecords.key(hostId), value }]);
       const params = {
         host: view.nameOf(hostId),
-        adopted: value.adopted,
+        matched: value.matched,
         unmatched: Object.keys(value.unmatched).length,
       };
-      if (params.adopted + params.unmatched > 0)
-        events.record({ kind: 'restore.adopted', message: msg('backups.event-adopted', params), host: hostId });
+      if (params.matched + params.unmatched > 0)
+        events.record({ kind: 'restore.rejoined', message: msg('backups.event-rejoined', params), host: hostId });
     }
     if (!restore.isWaiting || missingHosts(records).length > 0) return;
     this.#completeSinceMs ??= clock.monotonicMs();

@@ -47,7 +47,7 @@ export function serveChanges(deps: ServeChangesDeps, sessions: WorkerSessions): 
       const hasRoom = () => sessions.takeEvent(scope.team ?? worker);
       return writes
         .filter((each) => each !== undefined)
-        .map((each) => (eventRecords.owns(each.key) ? events.adopt(each.value as Event, hasRoom) : each));
+        .map((each) => (eventRecords.owns(each.key) ? events.accept(each.value as Event, hasRoom) : each));
     });
     if (refusedKey !== undefined) throw sessions.audit(worker, 'workerWrite', refusedKey);
   }

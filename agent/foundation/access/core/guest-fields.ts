@@ -56,12 +56,12 @@ export function isGuestField(path: readonly string[]): boolean {
 }
 
 const params = setOf(`
-  action actor address addresses adopted after age alive amount app apps arch at backup batch branch by cache canaries capacity
+  action actor address addresses after age alive amount app apps arch at backup batch branch by cache canaries capacity
   changes choices client cluster code commit companion container controller copy cost count cron database day days deadline definition
   delay dependent device digest displaced dnsName domain driver duration earlier endpoint engine env event existing exitCode
   expression feature features field fields file first flags forks format free from grant held here holder host hostId hostVersion
   hosts hours id ids image installed items job key kind kinds known label language last latest left length limit listening losers lost
-  max mesh meshVersion method min minFree minHealthy minutes mode name names namespace needed network next nextAttemptAt normal
+  matched max mesh meshVersion method min minFree minHealthy minutes mode name names namespace needed network next nextAttemptAt normal
   notAfter notBefore number old oldest op open operation operationId operator original other others owner parent percent phase place
   platform platforms pointer pool pools port ports prefix priority privilege privileges profile program provider proxy purpose quota
   range record reference relay release replicas repository request requestId reservation reserve reserved resource restarts revision

@@ -8,7 +8,7 @@ import { laterChoiceThan } from '../../../workloads/apps/core/conflicts.ts';
 import { appRecords, fileRecords, runRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { missingRecords } from './references.ts';
 import { deletedValue, NO_REPAIR, type Repair, type RepairView } from './repair.ts';
-import { adoptVersions, pruneVersions, versionNumbersOf } from './versions.ts';
+import { mergeVersions, pruneVersions, versionNumbersOf } from './versions.ts';
 
 /** Limits the size of one change. The next round continues. */
 const RESTORED_MAX = 8;
@@ -19,7 +19,7 @@ interface Observed extends Pick<App, 'stack' | 'name'> {
   readonly nowMs: number;
 }
 
-/** Returns the next change to the records of an app. Adoption comes first, because restoring a version may overwrite another. */
+/** Returns the next change to the records of an app. Merging comes first, because restoring a version may overwrite another. */
 export function nextRepair(view: RepairView, { stack, name, running, nowMs }: Observed): Repair {
   const app = readApp(view, stack, name);
   if (app === undefined) return repairDeleted(view, stack, name);
@@ -28,8 +28,8 @@ export function nextRepair(view: RepairView, { stack, name, running, nowMs }: Ob
   if (laterChoiceThan(view, app) !== undefined) return NO_REPAIR;
   const stranded = strandedRuns(view, stack, name).filter(({ value }) => value.appUid !== app.uid && isActive(value));
   if (stranded.length > 0) return deleting(stranded);
-  const adopted = adoptVersions(view, app);
-  if (adopted.writes.length > 0) return adopted;
+  const merged = mergeVersions(view, app);
+  if (merged.writes.length > 0) return merged;
   const deployedFirst = new Set([...app.deployments.map(({ version }) => version), ...versionNumbersOf(app)]);
   const missing = missingRecords(view, app, deployedFirst)
     .filter(({ writes }) => writes.length > 0)

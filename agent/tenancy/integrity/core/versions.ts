@@ -10,7 +10,7 @@ import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { NO_REPAIR, type Repair } from './repair.ts';
 
 /** Limits the size of one change. The next round continues. */
-const ADOPTED_MAX = 8;
+const MERGED_MAX = 8;
 
 /** Returns the numbers of an app's versions, in ascending order. */
 export const versionNumbersOf = ({ versionIds = {} }: App): number[] => Object.keys(versionIds).map(Number);
@@ -19,7 +19,7 @@ export const versionNumbersOf = ({ versionIds = {} }: App): number[] => Object.k
  * Adds the versions that the losing side of a partition created to an app. Each keeps its number if that is free, and otherwise gets
  * the next one. A stored version that the app lists under another number, or that was deleted before, is removed.
  */
-export function adoptVersions(view: CatalogView, app: App): Repair {
+export function mergeVersions(view: CatalogView, app: App): Repair {
   const { stack, name, uid: appUid } = app;
   const { stored, lost, deleted } = knownVersions(view, app);
   const versionIds = { ...app.versionIds };
@@ -28,7 +28,7 @@ export function adoptVersions(view: CatalogView, app: App): Repair {
   const writes: Write[] = [];
   const events = [];
   for (const version of [...stored, ...lost]) {
-    if (writes.length === ADOPTED_MAX) break;
+    if (writes.length === MERGED_MAX) break;
     const id = versionIdOf(version);
     const isFree = versionIds[version.number] === undefined && stored.includes(version);
     if (handled.has(id) && !(isFree && isDeployed(app, version.number))) {

@@ -10,8 +10,8 @@ import type { Clock } from '../../../foundation/lib/clock.ts';
 import { type Controller, watch } from '../../../foundation/lib/controllers/controller.ts';
 import type { MeshServices } from '../../../foundation/mesh/index.ts';
 import {
-  adoptionRecords,
   appRecords,
+  rejoinRecords,
   restoreRecord,
   runRecords,
   stackRecords,
@@ -117,7 +117,7 @@ export function definePerApp(deps: PerAppDeps, { name, includes = () => true, cr
     name,
     watches: [
       watchRecords(catalog, kinds, (key) => affectedBy(key).filter(includes)),
-      watchRecords(catalog, [restoreRecord, adoptionRecords, outsidePauseRecord]),
+      watchRecords(catalog, [restoreRecord, rejoinRecords, outsidePauseRecord]),
       watchRecords(catalog, [clusterRecords], () => watching),
       watch(hostChanges.record, (record, apps) => [...apps, ...awaiting(record)].filter(includes)),
       watch(hostChanges.status, (hostId) => [...watching, ...view.appsOn(hostId).filter(includes)]),

@@ -2,7 +2,7 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import { memberRecords } from '../../../foundation/hosts/records.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
-import { adoptionRecords, appRecords, restoreRecord } from '../records.ts';
+import { appRecords, rejoinRecords, restoreRecord } from '../records.ts';
 
 type Located = Omit<PlacedContainer, 'hostLostMs'>;
 
@@ -12,9 +12,9 @@ export const isRestoreWaiting = (view: CatalogView): boolean => view.get(restore
 export const isInherited = (view: CatalogView, { hostId, createdAt }: Located): boolean =>
   Date.parse(createdAt) < Date.parse(view.get(memberRecords.key(hostId))?.joinedAt ?? '');
 
-/** Returns why a container was not adopted after a restore. Controllers must ignore such a container. */
+/** Returns why a container was not matched after a restore. Controllers must ignore such a container. */
 export const unmatchedOf = (view: CatalogView, { hostId, id }: Located) =>
-  view.get(adoptionRecords.key(hostId))?.unmatched[id];
+  view.get(rejoinRecords.key(hostId))?.unmatched[id];
 
 /** Returns a hash that changes when the container's app is deployed, scaled or deleted. */
 export function appStateOf(view: CatalogView, container: Located): string {
@@ -30,7 +30,7 @@ export function isPausedByRestore(view: CatalogView, containersOfApp: () => read
   const restore = view.get(restoreRecord.key());
   if (restore === undefined) return false;
   const pauses = (c: Located): boolean =>
-    view.get(adoptionRecords.key(c.hostId)) === undefined
+    view.get(rejoinRecords.key(c.hostId)) === undefined
       ? isInherited(view, c)
       : c.phase !== 'completed' && unmatchedOf(view, c)?.appState === appStateOf(view, c);
   return restore.isWaiting || containersOfApp().some(pauses);
@@ -41,7 +41,7 @@ export const controlledAmong = <C extends Located>(view: CatalogView, all: reado
   view.get(restoreRecord.key()) === undefined
     ? all
     : all.filter((c) =>
-        view.get(adoptionRecords.key(c.hostId)) === undefined
+        view.get(rejoinRecords.key(c.hostId)) === undefined
           ? !isInherited(view, c)
           : unmatchedOf(view, c) === undefined,
       );

@@ -47,7 +47,7 @@ interface Handover {
  * host.
  *
  * Invariant after every accepted step: claims + reservations <= capacity, for both memory and CPU, and no port is used twice.
- * Claims adopted from Docker may exceed the capacity, and so may existing claims after the capacity shrinks or their use grows.
+ * Claims recovered from Docker may exceed the capacity, and so may existing claims after the capacity shrinks or their use grows.
  * The ledger then has no reservations and accepts nothing new.
  */
 export interface Ledger {
@@ -211,7 +211,7 @@ export function victimsOf({ handovers, claims }: Ledger, containerId: ContainerI
 }
 
 /** Adds claims for containers that Docker already runs, even beyond the capacity. Conflicting reservations are dropped. */
-export function adopt(ledger: Ledger, claims: readonly Claim[]): void {
+export function recover(ledger: Ledger, claims: readonly Claim[]): void {
   for (const claim of claims) ledger.claims.set(claim.containerId, claim);
   const taken = new Set(claims.flatMap((claim) => claim.ports.map(portKey)));
   for (const { id, slots } of ledger.reservations.values()) {

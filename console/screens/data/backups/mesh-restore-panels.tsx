@@ -57,7 +57,7 @@ function RestorePanel({ status }: { readonly status: RestoreStatus }) {
           facts={[
             [text('backedUpAt'), timeOf(status.backedUpAt)],
             [text('missingHosts'), status.missingHosts.join(', ') || '0'],
-            [text('adopted'), String(status.adopted)],
+            [text('matched'), String(status.matched)],
           ]}
         />
         {status.unmatched.length > 0 && (

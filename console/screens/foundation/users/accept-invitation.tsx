@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { call } from '../../../api/client.ts';
-import { adoptToken } from '../../../api/sign-in.ts';
+import { storeToken } from '../../../api/sign-in.ts';
 import { SignInForm, useAttempt } from '../../../shell/sign-in-form.tsx';
 import { route } from '../../../store/router.ts';
 import { t } from '../../../text/text.ts';
@@ -16,7 +16,7 @@ export function AcceptInvitation() {
   const attempt = useAttempt();
   const user = fixedName ?? name.trim().toLowerCase();
   const onSubmit = async (): Promise<void> => {
-    adoptToken(await call('acceptInvitation', { body: { secret, user, password, code: attempt.code } }));
+    storeToken(await call('acceptInvitation', { body: { secret, user, password, code: attempt.code } }));
     location.replace('#/');
   };
   const title = userText(purpose === 'reset' ? 'resetPassword' : 'createAccount');

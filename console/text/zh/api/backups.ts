@@ -25,5 +25,5 @@ export const backups: Record<keyof typeof english, string> = {
     '令牌所属的网格不是从此主机所在网格的备份恢复的。此主机未更改。请从令牌所属的网格中移除 {name}。',
   'backups.rejoin-interrupted': '重新加入的过程被中断。请再次运行同一命令。',
   'backups.event-finished': '恢复已完成，调度已继续',
-  'backups.event-adopted': '{host} 已重新加入。已接管容器：{adopted}。不匹配但已保留：{unmatched}',
+  'backups.event-rejoined': '{host} 已重新加入。已匹配容器：{matched}。不匹配但已保留：{unmatched}',
 };

@@ -39,13 +39,13 @@ const Mismatch = Type.Union([
 export type Mismatch = Type.Static<typeof Mismatch>;
 
 /** The result of comparing the containers that a host brought into a restored mesh with the catalog. */
-export const AdoptionRecord = Type.Object({
+export const RejoinRecord = Type.Object({
   hostId: HostIdSchema,
-  adopted: Type.Integer({ minimum: 0 }),
+  matched: Type.Integer({ minimum: 0 }),
   /** `appState` identifies what users had last requested for the container's app. */
   unmatched: Type.Record(Type.String(), Type.Object({ reason: Mismatch, appState: Type.String({ maxLength: 64 }) })),
 });
-export type AdoptionRecord = Type.Static<typeof AdoptionRecord>;
+export type RejoinRecord = Type.Static<typeof RejoinRecord>;
 
 export const RestoreStatus = Type.Object({
   state: Type.Union([Type.Literal('none'), Type.Literal('waiting'), Type.Literal('finished')]),
@@ -55,7 +55,7 @@ export const RestoreStatus = Type.Object({
   ),
   missingHosts: Type.Array(Name, { description: 'Hosts of the backup that have not rejoined.' }),
   missingWorkers: Type.Optional(Type.Array(Name, { description: 'Those of them that need a token for a worker.' })),
-  adopted: Type.Integer({ description: 'How many containers were adopted.' }),
+  matched: Type.Integer({ description: 'How many containers were matched.' }),
   unmatched: Type.Array(
     Type.Object({
       id: ContainerIdSchema,

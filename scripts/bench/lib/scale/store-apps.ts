@@ -83,7 +83,7 @@ export async function storeApps(mesh: MemoryMesh, apps: number, replicas: number
     }
   }
   await mesh.settle(Promise.all(starts));
-  // Agents then adopt the containers as ready.
+  // Agents then recover the containers as ready.
   await mesh.clock.advance(60_000);
   return [...records].map(([key, value]) => ({ key, value: JSON.stringify(value) }));
 }

@@ -117,7 +117,7 @@ describe('a host agent on a real engine', () => {
     expect(world.kinds).toEqual(expect.arrayContaining(['engine.lost', 'engine.back']));
   });
 
-  it('adopts the containers of the previous agent, and keeps stopped ones stopped', async () => {
+  it('recovers the containers of the previous agent, and keeps stopped ones stopped', async () => {
     const [runs, stopped] = await world.run({ ...forEver, ports: [{ container: 80 }] }, 2);
     if (runs === undefined || stopped === undefined) throw new Error('no containers');
     await world.until('both are ready', () => world.areReady([runs, stopped]));

@@ -7,7 +7,13 @@ import type {
   AuctionOutcome,
   AwardReply,
 } from '../../../../agent/workloads/placement/core/auction-types.ts';
-import { adopt, award, createLedger, type Ledger, release } from '../../../../agent/workloads/placement/core/ledger.ts';
+import {
+  award,
+  createLedger,
+  type Ledger,
+  recover,
+  release,
+} from '../../../../agent/workloads/placement/core/ledger.ts';
 import type { Requirement } from '../../../../agent/workloads/placement/core/types.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 import { makeRng } from '../../../sim/framework/rng.ts';
@@ -51,7 +57,7 @@ function siteOf(index: number, { bytes, zone, own, others, takesPort, isSilent }
     cpuMilli: 100,
     ports: ports.map((port) => ({ container: port.container, host: port.host ?? 0, protocol: 'tcp' as const })),
   });
-  adopt(ledger, [
+  recover(ledger, [
     ...Array.from({ length: own }, (_, n) => claim(`own-${n}`, 'shop/web', 'ap_web')),
     ...Array.from({ length: others }, (_, n) => claim(`other-${n}`, 'shop/other', 'ap_other')),
     ...(takesPort ? [claim('port', 'shop/port', 'ap_port', [{ container: 80, host: 20_001 }])] : []),

@@ -3,12 +3,12 @@ import { expect, it } from 'vitest';
 import { assertNever } from '../../../../agent/foundation/lib/core/context.ts';
 import { ask } from '../../../../agent/workloads/placement/core/ask.ts';
 import {
-  adopt,
   award,
   createLedger,
   expire,
   free,
   RESERVATION_MS,
+  recover,
   release,
   setCapacity,
   totals,
@@ -41,7 +41,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: of('release', { index }) },
   { weight: 2, arbitrary: of('free', { index }) },
   { weight: 1, arbitrary: of('resize', { bytes: fc.integer({ min: 0, max: 4_000 }), cpuMilli: fc.nat(4_000) }) },
-  { weight: 1, arbitrary: of('adopt', { bytes: fc.nat(500), port: fc.integer({ min: 20_000, max: 20_009 }) }) },
+  { weight: 1, arbitrary: of('recover', { bytes: fc.nat(500), port: fc.integer({ min: 20_000, max: 20_009 }) }) },
   { weight: 1, arbitrary: of('wait', { forMs: fc.nat(RESERVATION_MS) }) },
 );
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
@@ -77,8 +77,8 @@ class Desk {
       case 'resize':
         setCapacity(this.ledger, { allocatableBytes: next.bytes, cpuMilli: next.cpuMilli });
         return false;
-      case 'adopt':
-        this.#adopt(next.bytes, next.port);
+      case 'recover':
+        this.#recover(next.bytes, next.port);
         return false;
       case 'wait':
         this.nowMs += next.forMs;
@@ -123,12 +123,12 @@ class Desk {
     return false;
   }
 
-  #adopt(memoryReservationBytes: number, host: number): void {
+  #recover(memoryReservationBytes: number, host: number): void {
     const port = { container: 80, host, protocol: 'tcp' as const };
     const claims = [...this.ledger.claims.values()];
     const isFree = !claims.some((claim) => claim.ports.some((taken) => portKey(taken) === portKey(port)));
     const containerId = container(`${this.#containers++}`);
-    adopt(this.ledger, [
+    recover(this.ledger, [
       { containerId, app: 'shop/old', appUid: 'old', memoryReservationBytes, cpuMilli: 0, ports: isFree ? [port] : [] },
     ]);
   }

@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import { ask } from '../../../../agent/workloads/placement/core/ask.ts';
 import { fill } from '../../../../agent/workloads/placement/core/fill.ts';
 import {
-  adopt,
   award,
   createLedger,
   free,
+  recover,
   totals,
   victimsOf,
 } from '../../../../agent/workloads/placement/core/ledger.ts';
@@ -27,7 +27,7 @@ function hostWith(all: readonly Resident[], freeBytes: number) {
   const displaceable = all.map((each, at): Displaceable => {
     const containerId = container(`${at}`);
     const claim = { app: 'g/old', appUid: 'old', memoryReservationBytes: each.bytes, cpuMilli: 0, ports: [] };
-    adopt(ledger, [{ containerId, ...claim }]);
+    recover(ledger, [{ containerId, ...claim }]);
     return { containerId, isLeaving: false, ...each.rank };
   });
   const bid = (auctionId: string, bytes: number, preemption: Resident['rank'], replicas = 1) => {

@@ -66,7 +66,7 @@ async function rejoin(mesh: MemoryMesh, host: MemoryHost): Promise<void> {
   await mesh.advance(40_000);
 }
 
-it('adopts matching containers without a restart, and reports and keeps the others', () =>
+it('keeps matching containers without a restart, and reports and keeps the others', () =>
   scenario(async (mesh) => {
     for (const app of ['same', 'upgraded', 'scaled']) await deployed(mesh, 1, deployOf(app, 2));
     const restore = await saveMesh(mesh);
@@ -79,7 +79,7 @@ it('adopts matching containers without a restart, and reports and keeps the othe
     await expect(mesh.run(FRESH, scaleOf('same', 3))).rejects.toThrow('shoal agent restore resume');
     for (const number of [1, 2]) await rejoin(mesh, mesh.host(number));
     expect(containers(mesh)).toEqual(before);
-    expect(status(mesh)).toMatchObject({ state: 'finished', adopted: 4 });
+    expect(status(mesh)).toMatchObject({ state: 'finished', matched: 4 });
     expect(
       status(mesh)
         .unmatched.map(({ app, reason }) => `${app} ${reason}`)
@@ -118,7 +118,7 @@ it('keeps newer data, and never starts from the stale copy of a volume that has 
     expect(containers(mesh)).toEqual(before);
     await rejoin(mesh, target);
     expect([containers(mesh), dockerVolumes(mesh)]).toEqual([before, volumes]);
-    expect(status(mesh)).toMatchObject({ adopted: 1, unmatched: [] });
+    expect(status(mesh)).toMatchObject({ matched: 1, unmatched: [] });
     await mesh.settle(pulling(mesh.host(FRESH), 'team/newer', '1'));
     await restoreData(mesh, 'new');
   }));

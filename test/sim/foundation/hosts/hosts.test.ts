@@ -17,7 +17,7 @@ const startedAt = (mesh: MemoryMesh): string[] =>
   mesh.hosts.flatMap(({ engine }) => engine.containers.map((c) => `${c.engineId} ${c.startedAt}`)).sort();
 
 describe('an agent that restarts', () => {
-  it('adopts its containers, and no other host replaces them in the meantime', async () => {
+  it('recovers its containers, and no other host replaces them in the meantime', async () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 6));

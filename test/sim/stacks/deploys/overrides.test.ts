@@ -59,7 +59,7 @@ describe('overrides', () => {
   );
 
   it(
-    'end when the source adopts them, so that it can change them back',
+    'end when the source contains them, so that it can change them back',
     scenario(async (stack, mesh) => {
       await stack.up({ web: '' });
       await deployed(mesh, 1, { kind: 'app.scale', ...web, replicas: 0 });

@@ -2,11 +2,11 @@ import type { HostFacts } from '../../../../agent/workloads/placement/core/ask.t
 import type { AuctionOutcome } from '../../../../agent/workloads/placement/core/auction-types.ts';
 import { chooseCandidates, type HostView } from '../../../../agent/workloads/placement/core/filter.ts';
 import {
-  adopt,
   createLedger,
   type Ledger,
   type LedgerCapacity,
   RESERVATION_MS,
+  recover,
   totals,
 } from '../../../../agent/workloads/placement/core/ledger.ts';
 import { portKey } from '../../../../agent/workloads/placement/core/ports.ts';
@@ -71,7 +71,7 @@ export class Marketplace {
     if (plan === undefined) throw new Error(`no host ${id}`);
     this.world.start(id, () => {
       const ledger = createLedger(plan.capacity);
-      adopt(ledger, [...(this.#hosts.get(id)?.ledger.claims.values() ?? [])]);
+      recover(ledger, [...(this.#hosts.get(id)?.ledger.claims.values() ?? [])]);
       const host = new HostProcess(ledger, factsOf(plan), {
         send: (to, message) => this.#send(id, to, message),
         ended: (auctionId, outcome) => this.#ended(auctionId, outcome),

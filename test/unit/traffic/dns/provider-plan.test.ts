@@ -19,7 +19,7 @@ it.for<[string, string[], ZoneEntry[], string, number]>([
   ['replaces an address in one change', ['2'], [entry('1', 'm')], '-1 +2', 0],
   ["maintains its own records beside a user's", ['2'], [entry('1', 'm'), entry('9')], '-1 +2', 1],
   ["does not claim a user's record of the same address", ['1', '2'], [entry('1', 'm'), entry('2')], '', 1],
-  ["does not adopt a user's name that already has the right address", ['1'], [entry('1')], '', 1],
+  ["does not take over a user's name that already has the right address", ['1'], [entry('1')], '', 1],
 ])('%s', ([, addresses, entries, expected, conflicts]) => {
   const plan = planChanges({ zone: 'example.com', meshId: 'm', names: [name], addresses, challenges: [] }, entries);
   const steps = [...plan.changes, ...plan.unused].flatMap(({ remove, add }) => [

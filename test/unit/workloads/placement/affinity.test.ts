@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ask } from '../../../../agent/workloads/placement/core/ask.ts';
-import { adopt, createLedger, type Ledger, release } from '../../../../agent/workloads/placement/core/ledger.ts';
+import { createLedger, type Ledger, recover, release } from '../../../../agent/workloads/placement/core/ledger.ts';
 import type { Affinity } from '../../../../protocol/schemas/workloads/version.ts';
 import { makeRng } from '../../../sim/framework/rng.ts';
 import { container, facts, MiB, offered, requirement } from './fixtures.ts';
@@ -17,7 +17,7 @@ function withDb(): Ledger {
     memoryReservationBytes: 64 * MiB,
     cpuMilli: 0,
   };
-  adopt(ledger, [{ ...db, ports: [] }]);
+  recover(ledger, [{ ...db, ports: [] }]);
   return ledger;
 }
 

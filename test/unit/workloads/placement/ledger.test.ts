@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import {
-  adopt,
   award,
   createLedger,
   expire,
   free,
   RESERVATION_MS,
+  recover,
   release,
   setCapacity,
   totals,
@@ -117,12 +117,12 @@ describe('reserved capacity', () => {
     expect(usage(ledger)).toEqual({ claimedMiB: 1_024, heldMiB: 0 });
   });
 
-  it('includes adopted containers, and conflicting reservations are dropped', () => {
+  it('includes recovered containers, and conflicting reservations are dropped', () => {
     const ledger = newLedger();
     const ports = [{ container: 80, host: 8_080, protocol: 'tcp' as const }];
     offered(ledger, { auction: 'a', needs: requirement({ ports: [{ container: 80, host: 8_080 }] }) });
     const other = offered(ledger, { auction: 'b' });
-    adopt(ledger, [
+    recover(ledger, [
       {
         containerId: container('one'),
         app: 'shop/old',

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { adopt } from '../../../../agent/workloads/runtime/core/adopt.ts';
 import { BACKOFF_CAP_MS, restartDelayMs } from '../../../../agent/workloads/runtime/core/backoff.ts';
 import {
   type DesiredState,
@@ -9,6 +8,7 @@ import {
   newContainer,
 } from '../../../../agent/workloads/runtime/core/container.ts';
 import type { ContainerEvent, ObservedState } from '../../../../agent/workloads/runtime/core/messages.ts';
+import { recover } from '../../../../agent/workloads/runtime/core/recover.ts';
 import { report } from '../../../../agent/workloads/runtime/core/report.ts';
 import { step } from '../../../../agent/workloads/runtime/core/step.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
@@ -302,7 +302,7 @@ describe('readiness', () => {
   });
 });
 
-describe('adoption', () => {
+describe('recovery', () => {
   const M = 60_000;
   it.each<
     [
@@ -340,7 +340,7 @@ describe('adoption', () => {
       finishedAtMs: 0,
       ...seen,
     } as const;
-    const { container, effects } = adopt(identityWith(spec), observed, wanted, ctx);
+    const { container, effects } = recover(identityWith(spec), observed, wanted, ctx);
     expect(container.lifecycle.phase).toBe(phase);
     expect(effects.filter((e) => e.type !== 'timeline').map((e) => e.type)).toEqual(does);
   });
@@ -348,21 +348,21 @@ describe('adoption', () => {
   it('of one whose start time is in the future takes no longer than usual', () => {
     const seen = { engineId, health: 'none', exitCode: 0, isOomKilled: false, state: 'up' } as const;
     const times = { hasHealthcheck: false, createdAtMs: T + 60 * M, startedAtMs: T + 60 * M, finishedAtMs: 0 };
-    const { container } = adopt(identityWith(), { ...seen, ...times }, 'running', ctx);
+    const { container } = recover(identityWith(), { ...seen, ...times }, 'running', ctx);
     expect(deadlineOf(container)).toBe(T + 1_000);
   });
 
   it('treats one that has run for a minute as having been ready', () => {
     const seen = { engineId, health: 'starting', exitCode: 0, isOomKilled: false, state: 'up' } as const;
     const observed = { ...seen, hasHealthcheck: true, finishedAtMs: 0 };
-    const proven = adopt(identityWith(), { ...observed, createdAtMs: T - 2 * M, startedAtMs: T - M }, 'running', ctx);
-    const young = adopt(identityWith(), { ...observed, createdAtMs: T - 500, startedAtMs: T - 400 }, 'running', ctx);
+    const proven = recover(identityWith(), { ...observed, createdAtMs: T - 2 * M, startedAtMs: T - M }, 'running', ctx);
+    const young = recover(identityWith(), { ...observed, createdAtMs: T - 500, startedAtMs: T - 400 }, 'running', ctx);
     expect([proven.container.hasBeenReady, young.container.hasBeenReady]).toEqual([true, false]);
   });
 
   it('treats one that exited after a single long run as having been ready', () => {
     const seen = { engineId, health: 'none', exitCode: 255, isOomKilled: false, state: 'down' } as const;
     const times = { hasHealthcheck: false, createdAtMs: T - 9 * M, startedAtMs: T - 9 * M, finishedAtMs: T - 1 };
-    expect(adopt(identityWith(), { ...seen, ...times }, 'running', ctx).container.hasBeenReady).toBe(true);
+    expect(recover(identityWith(), { ...seen, ...times }, 'running', ctx).container.hasBeenReady).toBe(true);
   });
 });

@@ -114,7 +114,7 @@ describe('a replica with extra containers', () => {
     expect([find('pause'), find('tail')]).toEqual(before);
   });
 
-  it('is adopted unchanged by a new agent', async () => {
+  it('is recovered unchanged by a new agent', async () => {
     const { world, state } = await replica();
     const [before, containers] = [state(), world.engine.containers];
     await world.replaceAgent();

@@ -337,7 +337,7 @@ describe('engine outages and changes made outside Shoal', () => {
     expect(world.state(id)).toMatchObject({ phase: 'stopped', wanted: 'stopped' });
   });
 
-  it('a new agent adopts existing containers, and starts those that were only created', async () => {
+  it('a new agent recovers existing containers, and starts those that were only created', async () => {
     const resolvedImage = RESOLVED;
     const ids = await world.run({ resolvedImage }, 2);
     await world.clock.advance(2_000);

@@ -71,7 +71,7 @@ function reviewSecrets(
   return { baseline: { ...emptyBaseline(STACK), declared, applied: diff }, diff, after };
 }
 
-/** Reads from the draft what became of each override. One that the new source has adopted is no longer listed. */
+/** Reads from the draft what became of each override. One that the new source contains is no longer listed. */
 function outcomesOf({ baseline, after }: Reviewed, drift: Drift | undefined) {
   return (drift?.overrides ?? []).flatMap((override) => {
     const from = valueAt(baseline.declared, override.path);

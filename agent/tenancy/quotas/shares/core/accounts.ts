@@ -79,7 +79,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('settings removedusers quotas grants approvals usage problems', byAdmins),
   ...each('templatechunks machinepools machines machinepoolstates', byAdmins),
   ...each(
-    'members evictions tokens hosts restarts moves features reachability subnets adoptions releases upgrades reboots',
+    'members evictions tokens hosts restarts moves features reachability subnets rejoins releases upgrades reboots',
     byAdmins,
   ),
   ...each('authorities uploadedcerts meshkeys sshhostkey allowlists networkexceptions', byAdmins),

@@ -1,7 +1,7 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
 import type {
-  AdoptionRecord,
   Mismatch,
+  RejoinRecord,
   RestoreStatus,
 } from '../../../../../protocol/schemas/data/backups/mesh-restore.ts';
 import type { Container } from '../../../../../protocol/schemas/foundation/host.ts';
@@ -18,19 +18,19 @@ import {
   unmatchedOf,
 } from '../../../../workloads/apps/core/restore-pause.ts';
 import { readVersion } from '../../../../workloads/apps/core/versions.ts';
-import { adoptionRecords, restoreRecord, runRecords } from '../../../../workloads/apps/records.ts';
+import { rejoinRecords, restoreRecord, runRecords } from '../../../../workloads/apps/records.ts';
 
-/** Decides which of the containers that a host brought along are adopted. `all` has the containers of every host. */
-export function decideAdoption(view: CatalogView, hostId: HostId, all: readonly Container[]): AdoptionRecord {
+/** Decides which of the containers that a host brought along are matched. `all` has the containers of every host. */
+export function matchContainers(view: CatalogView, hostId: HostId, all: readonly Container[]): RejoinRecord {
   const counted = controlledAmong(view, all).filter(({ phase }) => phase !== 'failed' && phase !== 'removing');
   const brought = all.filter((c) => c.hostId === hostId && isInherited(view, c)).sort((a, b) => a.replica - b.replica);
-  const unmatched: AdoptionRecord['unmatched'] = {};
+  const unmatched: RejoinRecord['unmatched'] = {};
   for (const container of brought) {
     const reason = mismatchOf(view, container, counted);
     if (reason === undefined) counted.push(container);
     else unmatched[container.id] = { reason, appState: appStateOf(view, container) };
   }
-  return { hostId, adopted: brought.length - Object.keys(unmatched).length, unmatched };
+  return { hostId, matched: brought.length - Object.keys(unmatched).length, unmatched };
 }
 
 function mismatchOf(view: CatalogView, c: Container, counted: readonly Container[]): Mismatch | undefined {
@@ -60,14 +60,14 @@ function mismatchOf(view: CatalogView, c: Container, counted: readonly Container
 export const missingHosts = (view: CatalogView): string[] =>
   (view.get(restoreRecord.key())?.hosts ?? [])
     .filter(
-      ({ hostId }) => (view.get(adoptionRecords.key(hostId)) ?? view.get(evictionRecords.key(hostId))) === undefined,
+      ({ hostId }) => (view.get(rejoinRecords.key(hostId)) ?? view.get(evictionRecords.key(hostId))) === undefined,
     )
     .map(({ name }) => name)
     .sort();
 
 export function restoreStatus(view: CatalogView, all: readonly Container[]): RestoreStatus {
   const restore = view.get(restoreRecord.key());
-  if (restore === undefined) return { state: 'none', missingHosts: [], adopted: 0, unmatched: [] };
+  if (restore === undefined) return { state: 'none', missingHosts: [], matched: 0, unmatched: [] };
   const missing = missingHosts(view);
   const missingWorkers = missing.filter((name) => restore.hosts.some((host) => host.name === name && host.worker));
   return {
@@ -75,7 +75,7 @@ export function restoreStatus(view: CatalogView, all: readonly Container[]): Res
     backedUpAt: restore.backedUpAt,
     missingHosts: missing,
     ...(missingWorkers.length > 0 && { missingWorkers }),
-    adopted: view.list(adoptionRecords.prefix()).reduce((sum, { value }) => sum + value.adopted, 0),
+    matched: view.list(rejoinRecords.prefix()).reduce((sum, { value }) => sum + value.matched, 0),
     unmatched: all.flatMap((container) => {
       const reason = unmatchedOf(view, container)?.reason;
       if (reason === undefined) return [];

@@ -29,7 +29,7 @@ const ASSUME_READY_MS = 60_000;
  *
  * @param last what the previous agent process last reported. A container that was ready keeps its traffic until a check fails.
  */
-export function adopt(
+export function recover(
   identity: ContainerIdentity,
   found: ObservedState,
   stored: DesiredState,
@@ -67,7 +67,7 @@ export function adopt(
   if (wanted === 'stopped') return { container: c, effects: toStopping(c, seen.engineId, 'stopped') };
 
   const ranMs = ctx.nowMs - seen.startedAtMs;
-  if (c.checkedBy === 'agent') return { container: adoptAgentChecked(c, seen, ctx), effects: [] };
+  if (c.checkedBy === 'agent') return { container: recoverAgentChecked(c, seen, ctx), effects: [] };
   const isReady = seen.health === 'healthy' || (seen.health === 'none' && ranMs >= SETTLE_MS);
   c.hasBeenReady ||= isReady;
   c.lifecycle = {
@@ -86,10 +86,10 @@ export function adopt(
 }
 
 /**
- * Adopts a running container whose health the agent checks. Earlier check results are lost, so a container that has been running
+ * Recovers a running container whose health the agent checks. Earlier check results are lost, so a container that has been running
  * past its health deadline counts as healthy until a check fails.
  */
-function adoptAgentChecked(c: ManagedContainer, seen: ObservedState, ctx: Context): ManagedContainer {
+function recoverAgentChecked(c: ManagedContainer, seen: ObservedState, ctx: Context): ManagedContainer {
   c.hasBeenReady ||= ctx.nowMs - seen.startedAtMs >= healthyDeadlineMs(c) && seen.isPaused !== true;
   c.lifecycle = {
     phase: 'running',
