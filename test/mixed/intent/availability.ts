@@ -81,9 +81,9 @@ export function watchReplicas(run: Run): (containers: readonly DockerContainer[]
       const allowed = permits.find('unavailable', path, sinceMs).length > 0 ? 1 : 0;
       if (deployment.rollout !== undefined) journal.count('replicas counted during a rollout');
       // Another user may have scaled the app up since the replica was stopped.
-      const isRaised =
-        permits.find('stop', path, sinceMs).filter(({ fromMs }) => fromMs > sinceMs - CRASH_MS).length > 1 &&
-        count < wanted;
+      const changesWithin = (ms: number) =>
+        permits.find('stop', path, sinceMs).filter(({ fromMs }) => fromMs > sinceMs - ms).length;
+      const isRaised = changesWithin(count < wanted ? CRASH_MS : 0) > 1;
       if (left < wanted - allowed && !isRaised && !mayBeDown(run, path, sinceMs))
         journal.fail(
           'visitors are served',

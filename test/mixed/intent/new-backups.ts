@@ -9,8 +9,8 @@ export function checkNewBackups({ run, before, after, allRequests }: Period): vo
     if (state === 'partial')
       run.journal.fail('backups restore', 'partial in a healthy mesh', `${id} of ${stack}: ${JSON.stringify(failed)}`);
   }
-  for (const { id, stack, problem } of after.failedBackups) {
+  for (const { id, problem } of after.failedBackups) {
     if (before.failedBackups.every((each) => each.id !== id))
-      run.journal.fail('backups restore', 'failed in a healthy mesh', `${id} of ${stack}: ${problem?.detail}`);
+      run.journal.fail('backups restore', 'failed in a healthy mesh', `${id}: ${problem?.detail}`);
   }
 }
