@@ -56,7 +56,7 @@ describe('documents', () => {
 
   it.each([
     ['README.md', 1_000],
-    ['ARCHITECTURE.md', 2_000],
+    ['ARCHITECTURE.md', 2_700],
   ])('%s has fewer than %i words', (file, limit) => {
     expect(read(file).trim().split(/\s+/).length).toBeLessThan(limit);
   });

@@ -76,6 +76,7 @@ describe('the codes of messages', () => {
     'agent/stacks/builds/git-stacks/core/images.ts': 'Chooses the hints that an error repeats',
     'agent/stacks/builds/triggers/core/plan-check.ts': 'Avoids a write of the same problem',
     'agent/stacks/builds/triggers/deploy-builds.ts': 'Reads the risks of a plan that it has just made',
+    'agent/stacks/deploys/source/load-request.ts': 'Filters the notices of the files that it has just loaded',
     'agent/traffic/ingress/read-app-health.ts': 'Reads what a running host reports now',
   };
 

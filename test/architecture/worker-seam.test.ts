@@ -37,6 +37,7 @@ const ALLOWED = {
     'agent/foundation/mesh/calls.ts',
     'agent/foundation/mesh/core/apply.ts',
     'agent/foundation/mesh/core/mesh.ts',
+    'agent/foundation/mesh/extension-points.ts',
     'agent/foundation/mesh/index.ts',
     'agent/foundation/mesh/libp2p/gate.ts',
     'agent/foundation/mesh/libp2p/transport.ts',
