@@ -36,9 +36,9 @@ import { withSingleServers } from '../databases/ha/core/single-servers.ts';
 import { withPinnedImage } from '../databases/with-pinned-image.ts';
 import type { ForkOptions, PlannedFork, StoredStack } from './api.ts';
 import { copyDefinition, copySecrets, readSecret } from './copy-definition.ts';
+import { appSettingsOf } from './core/app-settings.ts';
 import { draftDatabases } from './core/copy-databases.ts';
 import { plannedHostOf, volumesToCopy } from './core/copy-volumes.ts';
-import { cronSettingsOf } from './core/cron-settings.ts';
 import { readOnlyDirectoriesOf, withoutApps } from './core/data-only.ts';
 import { decode } from './core/filter-source.ts';
 import { refuseName, stackWrite } from './core/forks.ts';
@@ -239,7 +239,7 @@ export async function planFork(
   };
   const contentOf = () => {
     if (!isDataOnly) {
-      const settings = cronSettingsOf(old.records, source, stack, names);
+      const settings = appSettingsOf({ saved: old.records, current: deps.records }, source, stack, names);
       const summary = summaryOf(deps, definition.source, undefined);
       const fork = { ...copy, objects: [...prerequisites, ...databases.objects], settings };
       const content = encodeChanges(deps, stack, { ...changes, source: definition.source, fork });

@@ -133,7 +133,10 @@ const sleepState = Type.Optional(
   ),
 );
 
-/** The fields of an app that users set, besides its deployments. */
+/**
+ * The fields of an app that users set, besides its deployments. Only these are merged after a partition.
+ * Each name is also a key of the stored `changedMs`, so a new one needs `requiresFeature` there as well as on its field.
+ */
 export const appSettings = [
   'description',
   'keepVersions',

@@ -20,7 +20,7 @@ import { deployStateOf, readStack } from '../../../workloads/apps/core/stacks.ts
 import { localContext } from '../../../workloads/apps/local-decisions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { liveSecrets } from '../../../workloads/secrets/core/usage.ts';
-import { cronSettingsOf } from '../../forks/core/cron-settings.ts';
+import { appSettingsOf } from '../../forks/core/app-settings.ts';
 import { scheduleCommandsOf } from '../schedules/core/schedules.ts';
 import type { RestoreChanges } from './core/changes.ts';
 import { activationWrites, switchWrites } from './core/changes.ts';
@@ -99,7 +99,7 @@ export function draftChanges(
   };
 }
 
-/** Returns the commands that can run only once the apps exist: their further deployments, their routes, and the schedules. */
+/** Returns the commands that can run only once the apps exist: their further deployments, their routes and settings, and the schedules. */
 export function settingsOf({ deps, stack, saved, context, definition, databases }: InPlaceRestore): Command[] {
   const { records } = deps;
   const { records: old, backup } = saved;
@@ -113,7 +113,7 @@ export function settingsOf({ deps, stack, saved, context, definition, databases 
   return [
     ...splitDeployments(definition).additions,
     ...byHand.flatMap((app) => savedRoutesOf(old, records, stack, app)),
-    ...cronSettingsOf(old, stack, stack, [...declared, ...byHand]),
+    ...appSettingsOf({ saved: old, current: records }, stack, stack, [...declared, ...byHand]),
     ...(backup.cause === 'upload' ? [] : scheduleCommandsOf(old, records, stack, context.actor)),
   ];
 }

@@ -5,7 +5,10 @@ import type { Refusal } from '../../../../protocol/schemas/foundation/operation.
 import type { Affinity, PortSpec, ResolvedSpec, Spread } from '../../../../protocol/schemas/workloads/version.ts';
 import type { Priority, Rank } from '../../../../protocol/workloads/priority.ts';
 
-/** The resources and placement rules of one replica. */
+/**
+ * The resources and placement rules of one replica. `requirementOf` fills it. A field that hosts check must also be added to
+ * `auction-codec.ts` and `protocol/proto/auction.proto`.
+ */
 export interface Requirement {
   readonly stack: string;
   readonly app: string;

@@ -66,7 +66,7 @@ it('counts a domain unless it has the owner of the stack', () => {
   expect(needsOf({}, { routes }, 'other')).toEqual(['domain=www.red.test']);
 });
 
-it('has considered every field. Decide in stack-needs.ts whether a new one reaches outside its stack', () => {
+it('has considered every field. Decide whether a new one reaches outside its stack: in needs.ts for a spec, and in stack-needs.ts for a document', () => {
   const fieldsOf = ({ properties }: { readonly properties: object }) => Object.keys(properties).join(' ');
   const structured = /^(image|initContainers|sidecars|affinity|networks|volumes|ports)$/;
   const needs = Object.keys(VersionSpec.properties).filter(

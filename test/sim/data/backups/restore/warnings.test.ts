@@ -102,3 +102,16 @@ it('promises no undo for a volume whose host is lost', async () => {
   await mesh.until('the loss', () => mesh.host(1).platform.volumes.list('lost')[0]?.status === 'unreachable');
   expect(await cli('restore lost --dry-run')).toContain('You cannot undo this');
 });
+
+it('brings back the settings of an app that was purged, and leaves those of a running one', async () => {
+  const settings = () => mesh.host(1).platform.app('notes', 'web')?.item;
+  await deploy('notes');
+  await cli('app set notes/web --keep-versions 3 --on-host-loss never --description Notes');
+  await cli('backup create notes');
+  await cli('app set notes/web --keep-versions 4');
+  await cli('restore notes --yes --no-undo');
+  expect(settings()?.keepVersions).toBe(4);
+  await cli('stack rm notes --purge --volumes --yes');
+  await cli('restore notes --yes');
+  expect(settings()).toMatchObject({ keepVersions: 3, onHostLoss: { replace: 'never' }, description: 'Notes' });
+});
