@@ -23,6 +23,7 @@ export interface ChallengeDnsZones {
   locate(name: string): Promise<ChallengeTarget | undefined>;
   /**
    * Adds a TXT value next to any others, and waits up to 90 seconds for every live name server to answer with it.
+   * It then waits up to a minute more, until resolvers have forgotten the earlier values.
    *
    * @throws ShoalError if the value cannot be published
    */

@@ -10,7 +10,7 @@ import { generateKey, parseCertificate } from './pem.ts';
 type Library = typeof import('acme-client');
 
 const ORDER_TIMEOUT_MS = 120_000;
-const DNS_ORDER_TIMEOUT_MS = 180_000;
+const DNS_ORDER_TIMEOUT_MS = 240_000;
 const REQUEST_TIMEOUT_MS = 30_000;
 const RESPONSE_BYTES_MAX = 256 * 1024;
 const POLL_FIRST_MS = 250;

@@ -1,3 +1,4 @@
+import { CLOUDFLARE_TTL_SECONDS, DNS_TTL_SECONDS, SHORT_TTL_SECONDS } from '../../../protocol/dns-ttl.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { type DnsChallengeRecord, dnsLimits } from '../../../protocol/schemas/traffic/dns.ts';
@@ -26,8 +27,6 @@ const POLL_MS = 1_000;
 const PUBLISH_MS = 90_000;
 /** How long a provider may fail, or a name server may not respond. A firewall may keep this host from reaching any of them. */
 const PATIENCE_MS = 30_000;
-/** One address of a provider may stand for many servers (anycast), of which this host sees only one. */
-const ANYCAST_MS = 5_000;
 /** Every order has ended by then. */
 const ABANDONED_MS = 300_000;
 
@@ -99,6 +98,10 @@ export class ChallengePublisher implements ChallengeDnsZones {
     }
   }
 
+  /**
+   * Waits until the name servers have a challenge, and then for the TTL of its record. The CA's resolver may have cached the name
+   * without this value, for example while it validated the wildcard of the same name.
+   */
   async #propagated(name: string, challenge: DnsChallengeRecord, signal: AbortSignal): Promise<Message | undefined> {
     const { catalog, clock, dnsClient, hosts } = this.#deps;
     const endMs = clock.monotonicMs() + PUBLISH_MS;
@@ -106,7 +109,9 @@ export class ChallengePublisher implements ChallengeDnsZones {
     if (zone?.provider === 'mesh') {
       const servers = () =>
         describeNameServers(zone, hosts()).map((each) => ({ ...each, isAlive: each.state === 'alive' }));
-      return this.#answered(servers, challenge, endMs, signal);
+      const problem = await this.#answered(servers, challenge, endMs, signal);
+      await pause(clock, SHORT_TTL_SECONDS * 1_000, signal);
+      return problem;
     }
     await this.#accepted(name, challenge, endMs, signal);
     const names = (await closestServersOf(dnsClient, name)).slice(0, dnsLimits.nameServers);
@@ -114,7 +119,8 @@ export class ChallengePublisher implements ChallengeDnsZones {
       names.map(async (each) => ({ name: each, addresses: (await addressesOf(dnsClient, each)) ?? [], isAlive: true })),
     );
     const problem = await this.#answered(() => servers, challenge, endMs, signal);
-    await pause(clock, servers.length === 0 ? PATIENCE_MS : ANYCAST_MS, signal);
+    // This also covers the servers that this host cannot ask, such as the others behind an anycast address.
+    await pause(clock, (zone?.provider === 'cloudflare' ? CLOUDFLARE_TTL_SECONDS : DNS_TTL_SECONDS) * 1_000, signal);
     return problem;
   }
 

@@ -1,13 +1,13 @@
-import { DNS_TTL_SECONDS } from '../../../../protocol/dns-ttl.ts';
+import { CLOUDFLARE_TTL_SECONDS, DNS_TTL_SECONDS } from '../../../../protocol/dns-ttl.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import { type DnsHost, offeredHosts } from './wanted-addresses.ts';
 
-/** The TTL, plus the time that an address takes to leave all name servers. Cloudflare's shortest TTL is 60 s. */
+/** The TTL, plus the time that an address takes to leave all name servers. */
 const EXPIRY_SECONDS: Readonly<Record<DnsZoneRecord['provider'], number>> = {
   mesh: DNS_TTL_SECONDS + 5,
   rfc2136: DNS_TTL_SECONDS + 15,
-  cloudflare: 60 + 15,
+  cloudflare: CLOUDFLARE_TTL_SECONDS + 15,
 };
 
 /**

@@ -1,5 +1,6 @@
 import Type, { type Static, type TSchema } from 'typebox';
 import { Check } from 'typebox/value';
+import { CLOUDFLARE_TTL_SECONDS } from '../../../../protocol/dns-ttl.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { anyAddress } from '../../../foundation/access/http-client.ts';
 import { sendJson } from '../../../foundation/access/send-json.ts';
@@ -7,8 +8,6 @@ import { parseProof, proofOf, withParents, type ZoneEntry } from './core/plan-ch
 import { type DnsProvider, ProviderError } from './dns-provider.ts';
 
 const API_URL = 'https://api.cloudflare.com/client/v4';
-/** The minimum outside the Enterprise plan. Proxied records must have 1, which means automatic. */
-const TTL_SECONDS = 60;
 const PAGE_ITEMS = 1_000;
 const PAGES_MAX = 50;
 /** Cloudflare blocks a user for five minutes after too many requests. */
@@ -106,5 +105,6 @@ function entryOf({ id, name, type, content = '', proxied, comment }: Static<type
 function recordOf(entry: ZoneEntry) {
   const { name, type, value, isProxied: proxied = false } = entry;
   const content = type === 'TXT' ? `"${value}"` : value;
-  return { name, type, content, proxied, ttl: proxied ? 1 : TTL_SECONDS, comment: proofOf(entry) };
+  // Proxied records must have the TTL 1, which means automatic.
+  return { name, type, content, proxied, ttl: proxied ? 1 : CLOUDFLARE_TTL_SECONDS, comment: proofOf(entry) };
 }

@@ -1,8 +1,6 @@
-import { DNS_TTL_SECONDS } from '../../../../protocol/dns-ttl.ts';
+import { DNS_TTL_SECONDS, SHORT_TTL_SECONDS } from '../../../../protocol/dns-ttl.ts';
 import type { PublicDnsZone } from './public-dns.ts';
 
-/** How long resolvers may remember that a record is missing, and keep a challenge. A new route or challenge is then seen quickly. */
-const SHORT_TTL_S = 5;
 const NAME_SERVER_TTL_S = 300;
 
 export type PublicRecord = { readonly ttl: number } & (
@@ -24,7 +22,7 @@ const startOfAuthority = ({ name, nameServers }: PublicDnsZone) => ({
   refresh: 3_600,
   retry: 600,
   expire: 1_209_600,
-  minimum: SHORT_TTL_S,
+  minimum: SHORT_TTL_SECONDS,
 });
 
 const addressRecord = (data: string, ttl: number): PublicRecord => ({
@@ -50,7 +48,7 @@ export class PublicNames {
       if (!known.some(({ data }) => data === record.data)) this.#records.set(name, [...known, record]);
     };
     for (const dnsZone of dnsZones) {
-      const soa = { type: 'SOA', ttl: SHORT_TTL_S, data: startOfAuthority(dnsZone) } as const;
+      const soa = { type: 'SOA', ttl: SHORT_TTL_SECONDS, data: startOfAuthority(dnsZone) } as const;
       this.#soas.set(dnsZone.name, soa);
       add(dnsZone.name, soa);
       for (const { name, addresses } of dnsZone.nameServers) {
@@ -59,7 +57,7 @@ export class PublicNames {
         // Neither a route nor a wildcard may add the ingress hosts to a name server's addresses.
         this.#records.set(name, this.#records.get(name) ?? []);
       }
-      for (const { name, value } of dnsZone.texts) add(name, { type: 'TXT', ttl: SHORT_TTL_S, data: value });
+      for (const { name, value } of dnsZone.texts) add(name, { type: 'TXT', ttl: SHORT_TTL_SECONDS, data: value });
       for (const name of dnsZone.names) this.#ingressNames.add(name);
     }
     for (const name of [...this.#records.keys(), ...this.#ingressNames].flatMap(ancestry)) this.#existing.add(name);

@@ -18,14 +18,24 @@ dnsClient.txtAt = (address, name) => {
   const texts = zones?.flatMap((zone) => zone.texts).filter((text) => text.name === name);
   return staleAnswers.get(address) ?? texts?.map(({ value }) => value);
 };
-// Like a real CA, it may ask any name server.
-acme.findTxt = (name) => {
-  const own = `_acme-challenge.${name.replace('*.', '')}`;
-  const record = dnsClient.records.find((each) => each.type === 'CNAME' && each.name === own)?.value ?? own;
+function askNameServers(record: string): readonly string[] {
   if (record.endsWith(AT_PROVIDER)) return dnsProvider.valuesOf(record);
   if (!dnsClient.records.some(({ type }) => type === 'NS')) return [];
   const [first = [], ...others] = mesh.running.map(({ number }) => dnsClient.txtAt(`203.0.113.${number}`, record));
   return first.filter((value) => others.every((values) => values?.includes(value)));
+}
+const cached = new Map<string, { readonly values: readonly string[]; readonly untilMs: number }>();
+// Like a real CA, it may ask any name server, and its resolver keeps the answer for its TTL.
+acme.findTxt = (name) => {
+  const own = `_acme-challenge.${name.replace('*.', '')}`;
+  const record = dnsClient.records.find((each) => each.type === 'CNAME' && each.name === own)?.value ?? own;
+  const nowMs = mesh.clock.monotonicMs();
+  if ((cached.get(record)?.untilMs ?? 0) <= nowMs)
+    cached.set(record, {
+      values: askNameServers(record),
+      untilMs: nowMs + (record.endsWith(AT_PROVIDER) ? 60_000 : 5_000),
+    });
+  return cached.get(record)?.values ?? [];
 };
 
 const listed = (name: string) =>
@@ -123,7 +133,7 @@ it("reports a provider's refusal and the CA's error, and retries when the zone i
   expect(ordersFor(name).sort()).toEqual(['dns', 'http']);
   expect(await fails('doctor')).toMatch(/certificate\.failed.*\n.*did not publish the challenge.*HTTP 403/);
   await connect();
-  await issued(name, 'dns-01');
+  await issued(name, 'dns-01', 120_000);
   await mesh.until(
     'the record is removed',
     () => dnsProvider.valuesOf(`_acme-challenge.${name}`).length === 0,
@@ -136,6 +146,15 @@ it("reports a provider's refusal and the CA's error, and retries when the zone i
   expect(await addRoute(`new.${AT_PROVIDER}`)).toMatch(/warning: .*too many certificates/);
   expect(order).toHaveBeenCalledOnce();
   order.mockRestore();
+});
+
+it("waits until the CA's resolver has forgotten an earlier value of the same TXT name", async () => {
+  const name = `www.docs.${AT_PROVIDER}`;
+  await addRoute(`*.${name}`);
+  await issued(`*.${name}`, 'dns-01', 120_000);
+  await addRoute(name);
+  await issued(name, 'dns-01', 120_000);
+  expect(ordersFor(name).filter((challenge) => challenge === 'dns')).toHaveLength(1);
 });
 
 it('removes the challenge of a steward that has died, and renews the wildcard', async () => {
