@@ -34,7 +34,7 @@ export function addRemoveCommands(stack: Command, handle: Handle): void {
     .argument('[stack]')
     .option('--volumes', 'Also delete its volumes when it leaves the bin, but not data on NFS or plugins')
     .option('--purge', 'Delete it at once, whether it is in the bin or not')
-    .option('--source-only', 'Delete at once what its source created, and keep the rest; skips the bin')
+    .option('--source-only', 'Delete at once what its source deployed, and keep the rest; skips the bin')
     .addOption(new Option('--bin', 'Empty the bin: purge all stacks in it').conflicts('sourceOnly'));
   handle<RemoveFlags>(withCommonFlags(remove), (session, flags, args) => {
     if ((flags.bin === true) === args.length > 0)
