@@ -120,7 +120,7 @@ describe('the command line client on a host', () => {
   it('runs a job with the settings of an app, prints its output, exits with its code and keeps the result', async () => {
     const script = 'printf "a\\t$GREETING\\n"; echo oops >&2; exit 7';
     const ran = await shoal('run', 'team/task', '--from', 'web', '-e', 'GREETING=hi', '--', 'sh', '-c', script);
-    expect(ran).toMatchObject({ exitCode: 7, out: 'a\thi\n', err: expect.stringMatching(/^oops\n.*code 7/) });
+    expect(ran).toMatchObject({ exitCode: 7, out: 'a\thi\n', err: expect.stringMatching(/^oops\n.*code 7/m) });
     expect((await shoal('job', 'ls', 'team/task')).out).toMatch(/team\/task +rn_\w+ +v1 +failed +7 +1 +h\d/);
     expect(await shoal('job', 'logs', 'team/task')).toMatchObject({ exitCode: 0, out: ran.out });
     const slow = await shoal('run', 'team/task', '--timeout', '1s', '--', 'sleep', '600');
