@@ -1,6 +1,6 @@
 import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { App, AppChange, appSettings } from '../../../../protocol/schemas/workloads/app.ts';
+import type { App, appSettings } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 
@@ -10,7 +10,7 @@ import { readApp } from '../../../workloads/apps/core/apps.ts';
 type Setting = (typeof appSettings)[number];
 
 /** Returns the settings of an app that no deploy sends. A new setting does not compile until it is listed here. */
-function settingsOf({ description, keepVersions, onHostLoss, rollout, history }: App): AppChange {
+function settingsOf({ description, keepVersions, onHostLoss, rollout, history }: App) {
   const sentByDeploy = undefined;
   return withoutUndefined({
     description,
@@ -26,7 +26,7 @@ function settingsOf({ description, keepVersions, onHostLoss, rollout, history }:
 }
 
 /** A deploy sends the schedule of a cron job, but not these. */
-function cronSettingsOf({ cron }: App): AppChange {
+function cronSettingsOf({ cron }: App) {
   const { overlap = 'skip', suspended = false } = cron ?? {};
   return overlap === 'skip' && !suspended ? {} : { overlap, suspended };
 }
