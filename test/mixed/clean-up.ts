@@ -8,7 +8,7 @@ import { isAccepted, kindOf, type Reply } from './client.ts';
 import { perform } from './perform.ts';
 import type { Doubt, Run } from './run.ts';
 import { adminDoes, removeOldContainers, settle } from './settle.ts';
-import { CLUSTER, NETWORK, stacks } from './test-app.ts';
+import { CLUSTER, NETWORK, PASSING_USER, stacks } from './test-app.ts';
 
 const ALL = { stops: ['*/*'], discards: ['*/*'] };
 /** One stack can keep another, as through a link to its database. */
@@ -19,7 +19,8 @@ const EMPTY_DEADLINE_MS = 240_000;
 const KEPT_KINDS = [
   ...recordKinds.flatMap(({ name, retention }) => (retention?.maxAgeMs === undefined ? [] : name)),
   ...`operations history deleted secrets secretversions certificates authorities usage hosts members tokens evictions subnets meshkeys
-    teams owners memberships quotas grants backupstates backupdeletions problems adoptionhosts`.split(/\s+/),
+    teams owners memberships quotas grants backupstates backupdeletions problems adoptionhosts
+    removedusers`.split(/\s+/),
 ];
 
 const allStacks = async (run: Run) => [
@@ -82,6 +83,8 @@ async function removeTheRest(run: Run): Promise<void> {
   // Items use settings, so they go first.
   for (const kind of generatedKinds.toSorted((a, b) => Number(!a.collection) - Number(!b.collection)))
     for (const item of await resources.list(kind)) await perform(run, admin, removalOf(kind, item));
+  for (const { name: user } of await admin.list('listUsers'))
+    if (user === PASSING_USER) await adminDoes(run, `user rm ${user}`, 'deleteUser', { params: { user } });
   for (const { name: network } of await admin.list('listNetworks'))
     if (network === NETWORK) await adminDoes(run, `network rm ${network}`, 'deleteNetwork', { params: { network } });
   for (const { name: cluster } of await admin.list('listClusters'))

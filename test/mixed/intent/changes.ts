@@ -167,6 +167,7 @@ const appRows: Rows = {
 };
 
 const dataRows: Rows = {
+  createVolume: ({ params: { stack }, body }) => ({ may: [`${stack} volume ${body.name}`] }),
   deleteVolume: ({ params: { stack, volume } }) => ({ sets: { [`${stack} volume ${volume}`]: undefined } }),
   updateVolume: ({ params: { stack, volume }, body }) => ({
     sets: {
@@ -201,7 +202,9 @@ const dataRows: Rows = {
       ...ofDatabase(stack),
       `${stack} database ${DATABASE}`,
       `${stack} database ${DATABASE} ha`,
-      ...(query?.volumes ? [...ofVolumesOfDatabase(stack), `${stack} secret *`] : []),
+      ...(query?.volumes
+        ? [...ofVolumesOfDatabase(stack).flatMap((volume) => [volume, `${volume} old-copy *`]), `${stack} secret *`]
+        : []),
     ],
   }),
   convertDatabase: ({ params: { stack }, body }) => ({
