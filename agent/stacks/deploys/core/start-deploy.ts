@@ -84,7 +84,7 @@ function stateDuring(
   operation: StackRun,
   nowMs: number,
 ): DeployState {
-  // A source that was removed starts anew, although the stack remembers its data.
+  // A source that was removed starts from scratch, although the stack remembers its data.
   const live = before?.isRemoved ? undefined : before;
   const expiresAt = ttlMs === undefined ? live?.expiresAt : expiryOf(ttlMs, nowMs);
   return {

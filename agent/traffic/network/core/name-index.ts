@@ -35,7 +35,7 @@ export class NameIndex {
     this.#index(key, 'add');
   }
 
-  /** Lists all meanings of a name in lower case, whoever may see them. */
+  /** Lists all meanings of a name in lower case, regardless of who may see them. */
   entriesNamed(name: string): readonly NameEntry[] {
     return this.#entries.get(name);
   }

@@ -22,7 +22,7 @@ import { separateEnded } from './separate-ended.ts';
 import { arrangeSlots, type Excess, type Slot } from './slots.ts';
 
 /*
- * A plan says what to remove and to place next. It is computed anew in each step, from the desired state and the hosts' reports.
+ * A plan says what to remove and to place next. It is recomputed in each step, from the desired state and the hosts' reports.
  *
  * - Each desired replica has a *slot*, with the container to keep and the container to replace. Other containers are excess.
  * - A rollout *opens* slots batch by batch. An open slot should run the deployed version, and a closed one keeps the old version.
