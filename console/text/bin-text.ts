@@ -17,7 +17,7 @@ const en = {
   moveDescription:
     'Stops the stack and moves it to the bin. You can undelete it for 7 days. Then it is deleted, with the images that it built.',
   skip: 'Skip the bin, and delete it now',
-  sourceOnly: 'Delete now only what its source created, and keep the rest',
+  sourceOnly: 'Delete now only what its source deployed, and keep the rest',
   purge: 'Delete now',
   purgeTitle: 'Delete {name} now?',
   empty: 'Empty the bin',
@@ -39,7 +39,7 @@ const zh: typeof en = {
   takenRoutes: '以下路由的地址已被其他堆栈占用，不会恢复：{routes}',
   moveDescription: '停止堆栈并将其移入回收站。7 天内可以恢复。之后堆栈及其构建的镜像会被删除。',
   skip: '跳过回收站，立即删除',
-  sourceOnly: '只立即删除其来源创建的内容，保留其余内容',
+  sourceOnly: '只立即删除其来源部署的内容，保留其余内容',
   purge: '立即删除',
   purgeTitle: '立即删除 {name}？',
   empty: '清空回收站',

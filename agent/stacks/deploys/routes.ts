@@ -175,7 +175,7 @@ export const stackRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platfo
     query: {
       volumes: flag('Also delete its volumes when the stack is deleted.'),
       purge: flag('Delete it at once, whether it is in the bin or not.'),
-      sourceOnly: flag('Delete at once what its source has created, and keep the rest.'),
+      sourceOnly: flag('Delete at once what its source has deployed, and keep the rest.'),
     },
     returns: { 202: Operation },
     handle(request, reply) {

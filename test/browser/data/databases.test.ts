@@ -110,7 +110,7 @@ it("links it before a stack's first deploy, and shows it on the stack's page", a
   await button('Remove stack').click();
   await dialog().getByText('moves it to the bin').waitFor();
   expect(await dialog().getByText('are kept with their data').count()).toBe(0);
-  await dialog().getByLabel('only what its source created').check();
+  await dialog().getByLabel('only what its source deployed').check();
   await shows('are kept with their data, and stay linked: shop/db');
   await submit('Cancel');
   await open('apps?tab=databases');

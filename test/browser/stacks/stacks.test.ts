@@ -299,7 +299,7 @@ it('creates a stack without a source, shows its app, edits its settings, and del
 
   await button('Remove stack').click();
   await dialog.getByLabel('Skip the bin').check();
-  expect(await dialog.getByLabel('only what its source created').count()).toBe(0);
+  expect(await dialog.getByLabel('only what its source deployed').count()).toBe(0);
   await expectAccessible('the removal of a stack without a source');
   report('done', {
     kind: 'stack-remove',
@@ -333,7 +333,7 @@ it("marks an app that a stack's source did not create, and can keep it when the 
   for (const others of ['remove', 'keep']) {
     await page.goto(`${url}/#/stacks/shop/settings`);
     await button('Remove stack').click();
-    await page.getByLabel('only what its source created').setChecked(others === 'keep');
+    await page.getByLabel('only what its source deployed').setChecked(others === 'keep');
     expect(await removeStack('shop')).toMatchObject({ kind: 'stack.delete', stack: 'shop', others });
   }
 });

@@ -88,7 +88,7 @@ export function watchReplicas(run: Run): (containers: readonly DockerContainer[]
         journal.fail(
           'visitors are served',
           'too few replicas are available',
-          `${path} went from ${count} to ${left} of ${wanted}`,
+          `${path} went from ${count} to ${left} of ${wanted}. Its rollout: ${JSON.stringify(deployment.rollout)}`,
         );
     }
   };

@@ -94,6 +94,9 @@ function checkChange(period: Period, key: string): void {
   );
 }
 
+const hasOtherDeploy = ({ requests }: Period, request: SentRequest) =>
+  requests.some((other) => other !== request && other.route === 'deployStack');
+
 function checkValue(period: Period, key: string): void {
   const { run, before, after, requests } = period;
   const found = after.facts.get(key);
@@ -106,6 +109,9 @@ function checkValue(period: Period, key: string): void {
   if (winner === undefined || last.some(({ sets }) => !sets.has(key)) || changesByRule(period, key)) return;
   // A rollout that fails on one side of a partition goes back to what that side knew.
   if (last.some(({ hasFailed }) => hasFailed) && run.mesh.wasSplitSince(before.atMs)) return;
+  // A stack's variables are stored with its files. If both sides of a partition deploy, the later one wins with both.
+  if (matches('* variable|password', key) && run.mesh.wasSplitSince(before.atMs) && hasOtherDeploy(period, winner))
+    return;
   // The loss of the owner is checked by itself.
   if (ownersOf(key).some((owner) => before.facts.has(owner) && !after.facts.has(owner))) return;
   run.journal.count('value compared with its request');

@@ -53,11 +53,11 @@ function consequenceOf({ volumes, purge, sourceOnly }: RemoveFlags, stack: strin
     const then = volumes ? 'it is deleted with the data in its volumes' : 'it is deleted, and its volumes are kept';
     return `This stops stack ${stack} and moves it to the bin. After 7 days ${then}.`;
   }
-  const what = sourceOnly ? `what the source of stack ${stack} created` : `stack ${stack} and everything in it`;
-  const data =
-    volumes || found.bin?.deletesVolumes
-      ? 'The data in its volumes is deleted too.'
-      : 'Its volumes are kept, with their passwords.';
+  const what = sourceOnly ? `what the source of stack ${stack} deployed` : `stack ${stack} and everything in it`;
+  const deleted = sourceOnly
+    ? 'The data in all volumes that its deploys have mounted is deleted too, even if you created them by hand.'
+    : 'The data in its volumes is deleted too.';
+  const data = volumes || found.bin?.deletesVolumes ? deleted : 'Its volumes are kept, with their passwords.';
   return `This deletes ${what}, including what its apps wrote to mounted files. It cannot be undeleted. ${data}`;
 }
 

@@ -15,9 +15,11 @@ interface Count {
  * Returns the limit that each required affinity or anti-affinity rule sets on a host. For `apart`, slots held by other auctions
  * count as containers, so that two concurrent auctions cannot put the apps on the same host. For `with`, they do not count,
  * because they may be released.
+ *
+ * An app that must be apart from itself is refused as `max-per-host`, because stopping its own container makes room.
  */
 export function affinityLimits(
-  { affinity = [] }: Pick<Requirement, 'affinity'>,
+  { affinity = [], stack, app: own }: Partial<Pick<Requirement, 'affinity' | 'stack' | 'app'>>,
   countOf: (app: string) => Count,
 ): Limit[] {
   return affinity
@@ -31,8 +33,15 @@ export function affinityLimits(
         return { rule: 'affinity', slots, slotsUnheld: running + held > 0 ? ANY_NUMBER : 0, message, numbers };
       }
       const message = withHeld(msg('placement.anti-affinity', { app, count: running }), held);
-      const slots = running + held > 0 ? 0 : ANY_NUMBER;
-      return { rule: 'anti-affinity', slots, slotsUnheld: running > 0 ? 0 : ANY_NUMBER, message, numbers };
+      const isItself = app === `${stack}/${own}`;
+      const room = isItself ? 1 : ANY_NUMBER;
+      return {
+        rule: isItself ? 'max-per-host' : 'anti-affinity',
+        slots: running + held > 0 ? 0 : room,
+        slotsUnheld: running > 0 ? 0 : room,
+        message,
+        numbers,
+      };
     });
 }
 

@@ -82,3 +82,28 @@ describe('the capacity estimate', () => {
     });
   });
 });
+
+describe('a rollout with a required anti-affinity', () => {
+  const apartFrom = (app: string, release: string) => ({
+    env: { RELEASE: release },
+    affinity: [{ app, rule: 'apart' as const, required: true }],
+  });
+
+  it('does not switch to stopping first if another app is in the way, because that would make no room', async () => {
+    await onMesh({ ...small, hosts: 1 }, async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 1, apartFrom('batch', '1')));
+      await deployed(mesh, 1, deployOf('batch', 1));
+      const operation = await mesh.finished(1, await begin(mesh, 1, deployOf('web', 1, apartFrom('batch', '2'))));
+      expect(operation.state).toBe('failed');
+      expect(mesh.host(1).platform.events({ kind: 'rollout.stop-first' })).toEqual([]);
+    });
+  });
+
+  it('stops the old replica first if the app must be apart from itself', async () => {
+    await onMesh({ ...small, hosts: 2 }, async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 2, apartFrom('web', '1')));
+      await deployed(mesh, 1, deployOf('web', 2, apartFrom('web', '2')));
+      expect(mesh.hosts.map((host) => onEngines(mesh, 'web', [host]).length)).toEqual([1, 1]);
+    });
+  });
+});

@@ -193,7 +193,7 @@ export const mayStopFirst = ({ rollout }: Rolling): boolean =>
   unavailableAllowed({ ...rollout, stopFirst: rollout.stopFirst ?? 'asked' }) > 0;
 
 /** Placement rules that the old container itself can trigger. They no longer apply once it has stopped. */
-const RULES_CAUSED_BY_OLD_CONTAINER: ReadonlySet<string> = new Set(['port-taken', 'max-per-host', 'anti-affinity']);
+const RULES_CAUSED_BY_OLD_CONTAINER: ReadonlySet<string> = new Set(['port-taken', 'max-per-host']);
 
 /** Returns the refusal that stopping the old containers first would resolve, or undefined if that would not help. */
 export function whyStopFirst(refusals: readonly Refusal[], ownHosts: ReadonlySet<string>): Message | undefined {
