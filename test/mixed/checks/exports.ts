@@ -128,6 +128,12 @@ export function runnerOf({ world }: Run, api: Api): Runner {
   };
 }
 
+/** An app can outlive its service, and mount a volume that the source has created. In another mesh, that app creates the volume. */
+const withoutMountedVolumes = (found: string, wanted: string): string =>
+  found.replace(/^ {6}(\S+-peer-\w+): \{\}\n/gm, (entry, name) =>
+    wanted.includes(name) && !wanted.includes(entry) ? '' : entry,
+  );
+
 /** A renamed stack keeps its first namespace. In another mesh it is a new stack, whose first build claims that of its name. */
 function withoutNewNamespaces(found: string, wanted: string): string {
   const { stacks = {}, namespaces = {} } = parse(wanted);
@@ -161,10 +167,11 @@ export async function checkEmptyMesh(run: Run, { text, kinds }: NonNullable<Run[
     if (excuse) return journal.count(`export not reproducible: ${doing}, ${excuse.replace(/^image .*/i, 'image')}`);
     return journal.fail(INVARIANT, `an empty mesh refuses ${doing}`, `${textOf(error)}\n${text}`);
   }
+  const exported = await exportOf(api, true);
   // The hosts that were lost or removed are there again, and the labels of their zones with them.
   // A user exists only after accepting an invitation.
   // A repository exists only once it has an image, and `apply` says that it skips its settings. The empty mesh has only `base/`.
-  const [wanted, found] = [text, withoutNewNamespaces(await exportOf(api, true), text)].map((each) =>
+  const [wanted, found] = [text, withoutMountedVolumes(withoutNewNamespaces(exported, text), text)].map((each) =>
     each
       .replace(/^hosts:\n( .*\n)*/m, '')
       .replace(`  ${PASSING_USER}: member\n`, '')

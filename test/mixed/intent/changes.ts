@@ -178,7 +178,8 @@ const dataRows: Rows = {
   deleteOldCopy: ({ params: { stack, volume, copy } }) => ({
     sets: { [`${stack} volume ${volume} old-copy ${copy}`]: undefined },
   }),
-  convertOldCopy: ({ params: { stack, volume, copy } }) => ({
+  convertOldCopy: ({ params: { stack, volume, copy }, body }) => ({
+    may: [`${stack} volume ${body.name}`],
     sets: { [`${stack} volume ${volume} old-copy ${copy}`]: undefined },
   }),
   switchToOldCopy: ({ params: { stack, volume, copy } }) => ({

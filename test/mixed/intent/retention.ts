@@ -19,7 +19,7 @@ function lowest({ before, after, allRequests }: Period, key: string): number {
 
 /**
  * Manual backups and uploads stay. Of each other cause, the newest stay, also in each off-site target. A partial one never pushes out a
- * complete one.
+ * complete one. The automatic backups of a fork go with it.
  */
 const backupMayGo: Rule = (period, [, , id]) => {
   const { before, after, requests, run } = period;
@@ -28,6 +28,7 @@ const backupMayGo: Rule = (period, [, , id]) => {
   const { cause, stack, takenAt, state } = backup;
   if (cause === 'manual' || cause === 'upload') return false;
   if (cause === 'fork' || cause === 'base') return true;
+  if (stack !== undefined && before.stacks.get(stack)?.fork && !after.stacks.get(stack)?.fork) return true;
   const pushesOut = (other: ApiItem<'listBackups'>) =>
     other.stack === stack &&
     other.cause === cause &&
