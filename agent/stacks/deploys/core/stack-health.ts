@@ -5,6 +5,7 @@ const WORST_FIRST = ['degraded', 'unknown', 'starting', 'healthy', 'sleeping'] a
 
 /**
  * Returns the worst state of a stack's apps and databases. It is down only if all apps with a route are, or all apps if none has one.
+ * It sleeps if its apps with a route do, even while a worker runs.
  * What a user has stopped is no fault. A healthy database does not make a stack healthy whose apps are stopped, asleep or down.
  */
 export function stackHealthOf(
@@ -17,5 +18,7 @@ export function stackHealthOf(
   const routed = awake.filter(({ urls }) => urls.length > 0);
   if (awake.some(({ health }) => health === 'down'))
     return (routed.length > 0 ? routed : awake).every(({ health }) => health === 'down') ? 'down' : 'degraded';
-  return WORST_FIRST.find((state) => parts.some(({ health }) => health === state)) ?? 'stopped';
+  const worst = WORST_FIRST.find((state) => parts.some(({ health }) => health === state)) ?? 'stopped';
+  const isAsleep = routed.length === 0 && apps.some(({ health, urls }) => health === 'sleeping' && urls.length > 0);
+  return worst === 'healthy' && isAsleep ? 'sleeping' : worst;
 }
