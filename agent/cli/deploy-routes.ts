@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { exitCodes } from '../../protocol/errors.ts';
 import type { Route, RouteRequest } from '../../protocol/schemas/traffic/route.ts';
-import { isAwaitedRoute, keepsContainers } from '../../protocol/traffic/route-ports.ts';
+import { isAwaitedRoute, keepsContainers, redirectedRoutes } from '../../protocol/traffic/route-ports.ts';
 import { formatRoute } from '../../protocol/traffic/route-syntax.ts';
 import { CliError } from './cli-error.ts';
 import type { Api, ApiResult } from './client/api.ts';
@@ -69,7 +69,9 @@ export class DeployRoutes {
     if (requests.length === 0) return;
     const api = await this.#session.api();
     if (keepsContainers(Object(response.body))) await this.#refuseClosedPorts(api, requests);
-    const before = isWatched ? await orNothing(api.list('listRoutes', { query: this.#name })) : undefined;
+    const existing = await orNothing(api.list('listRoutes', { query: this.#name }));
+    if (!isWatched) this.#warnOfLastingChanges(redirectedRoutes(planned, existing ?? []));
+    const before = isWatched ? existing : undefined;
     for (const [index, request] of requests.entries()) {
       const old = before?.find(({ id }) => id === planned[index]?.id);
       const isMoved = old?.host !== undefined && old.targetPort !== request.targetPort;
@@ -104,6 +106,14 @@ export class DeployRoutes {
       const removed = await orNothing(api.send('deleteRoute', { params: { ...params, route: route.id } }));
       if (removed !== undefined) session.info(`removed the new route ${formatRoute(route)} again`);
     }
+  }
+
+  #warnOfLastingChanges(routes: readonly Route[]): void {
+    if (routes.length === 0) return;
+    const names = routes.map((route) => formatRoute(route)).join(', ');
+    this.#session.info(
+      printableLine(`warning: with --detach, these routes apply at once, and stay if the deploy fails: ${names}`),
+    );
   }
 
   async #refuseClosedPorts(api: Api, requests: readonly RouteRequest[]): Promise<void> {

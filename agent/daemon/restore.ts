@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { decryptBackup } from '../../protocol/data/backup-file.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { MeshId } from '../../protocol/ids.ts';
-import { msg } from '../../protocol/messages/message.ts';
+import { formatMessage, msg } from '../../protocol/messages/message.ts';
 import type { Repository } from '../../protocol/schemas/data/backup-target.ts';
 import { DEFAULT_NETWORK_RANGE } from '../../protocol/schemas/traffic/network.ts';
+import { machineNotes } from '../data/backups/mesh-restore/core/restore-notes.ts';
 import { valuesOf } from '../data/backups/mesh-restore/core/restored-records.ts';
 import { readBackupFile } from '../data/backups/mesh-restore/read-backup-file.ts';
 import { listMeshBackups, type Offsite, readOffsiteBackup } from '../data/backups/mesh-restore/read-offsite-backup.ts';
@@ -106,7 +107,8 @@ export const restoreMesh = (config: AgentConfig, source: MeshSource, onProgress:
     await rm(dataFiles.store(dataDir), { recursive: true, force: true });
     await enrol(config, meshId, records);
     const missingHosts = valuesOf(records, restoreRecord).flatMap(({ hosts }) => hosts.map(({ name }) => name));
-    return { ...summaryOf(saved), meshId, missingHosts: missingHosts.sort() };
+    const warnings = machineNotes(saved.records).map((note) => formatMessage(note));
+    return { ...summaryOf(saved), meshId, missingHosts: missingHosts.sort(), warnings };
   });
 
 function summaryOf({ mesh, stacks, records }: SavedMesh) {

@@ -2,6 +2,7 @@ import { fill } from './messages.ts';
 import { language } from './text.ts';
 
 const en = {
+  keepOpen: 'Keep this tab open until the database runs. Otherwise, a restart of the agent cancels the link.',
   'new': 'New',
   title: 'What do you want to deploy?',
   notAllowed: 'Your role cannot create anything',
@@ -66,6 +67,7 @@ const en = {
 };
 
 const zh: typeof en = {
+  keepOpen: '请保持此标签页打开，直到数据库运行。否则，代理重启会取消关联。',
   'new': '新建',
   title: '你想部署什么？',
   notAllowed: '你的角色无法创建任何内容',

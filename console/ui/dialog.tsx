@@ -3,6 +3,7 @@ import { type ComponentChildren, h } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import { problemOf } from '../api/problem.ts';
+import { useUnloadWarning } from '../store/use-unload-warning.ts';
 import { t } from '../text/text.ts';
 import { ProblemBox } from './problem-box.tsx';
 
@@ -83,6 +84,8 @@ export function ActionDialog({
 }: ActionDialogProps) {
   const isBusy = working.value !== undefined && working.value === shown.value;
   const [problem, setProblem] = useState<Problem>();
+  const [isEdited, setEdited] = useState(false);
+  useUnloadWarning(isEdited && !isBusy);
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault();
     const asked = shown.peek();
@@ -98,7 +101,11 @@ export function ActionDialog({
     }
   };
   return (
-    <form class={isWide ? 'is-wide' : undefined} onSubmit={(event) => void submit(event)}>
+    <form
+      class={isWide ? 'is-wide' : undefined}
+      onInput={() => setEdited(true)}
+      onSubmit={(event) => void submit(event)}
+    >
       <h2 id="dialog-title">{title}</h2>
       {children}
       {problem !== undefined && <ProblemBox problem={problem} />}

@@ -2,11 +2,13 @@ import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { type FileTree, resolvePath } from '../build-context/file-tree.ts';
 import { selectContext } from '../build-context/pack-context.ts';
+import { ShoalError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { Detection } from '../schemas/stacks/build-detection.ts';
 import { declaredArguments, installVariables, mountedSecrets } from '../stacks/build-inputs.ts';
 import { PUBLIC_PREFIXES } from '../stacks/looks-secret.ts';
 import { detect, HEADER } from './detect.ts';
+import { runsItsArguments } from './entrypoint.ts';
 import { exposedPort } from './exposed-port.ts';
 import { HEROKU_PHP, parseProcfile, portIn, processArguments } from './procfile.ts';
 import { readInstallFiles, readPath, readSourceFiles } from './source-files.ts';
@@ -34,7 +36,10 @@ interface Inputs {
 }
 
 /** A process with an empty command runs that of the image. */
-type Processes = Pick<Detection, 'processes' | 'port' | 'releaseCommand'>;
+type Processes = Pick<Detection, 'processes' | 'port' | 'releaseCommand'> & {
+  /** The commands become arguments of the image's entrypoint, instead of replacing it. */
+  readonly keepsEntrypoint?: boolean;
+};
 
 /**
  * Writes a Compose file for a directory that has none, with a service for each process. `web` gets a route.
@@ -63,7 +68,10 @@ export async function generateCompose(
   if (dockerfile !== undefined) {
     // Any other image may have its own init, which must be process 1.
     const needsInit = dockerfile.startsWith(HEADER);
-    return render(declaredProcesses(dockerfile, await read('Procfile')), needsInit, inputs);
+    // The script may be in the base image only, so a path that cannot be read is no error.
+    const skip = (error: unknown) => (error instanceof ShoalError ? undefined : Promise.reject(error));
+    const keepsEntrypoint = await runsItsArguments(dockerfile, (path) => read(path).catch(skip));
+    return render({ ...declaredProcesses(dockerfile, await read('Procfile')), keepsEntrypoint }, needsInit, inputs);
   }
   const found = detect(await readSourceFiles(await selectContext(tree, { context, maxBytes: Infinity })));
   const processes = found.processes.map((each) => (each.name === 'web' ? { ...each, command: [] } : each));
@@ -82,7 +90,7 @@ function declaredProcesses(dockerfile: string, procfile: string | undefined): Pr
 }
 
 function render(
-  { processes, port, releaseCommand }: Processes,
+  { processes, port, releaseCommand, keepsEntrypoint }: Processes,
   needsInit: boolean,
   { variables, secrets }: Inputs,
 ): string {
@@ -100,8 +108,8 @@ function render(
     name,
     {
       build: Object.keys(build).length > 0 ? { context: '.', ...build } : '.',
-      ...(command.length > 0 && { entrypoint: command.map(literal) }),
-      ...((needsInit || command.length > 0) && { init: true }),
+      ...(command.length > 0 && { [keepsEntrypoint ? 'command' : 'entrypoint']: command.map(literal) }),
+      ...((needsInit || (command.length > 0 && !keepsEntrypoint)) && { init: true }),
       restart: 'always',
       env_file: [{ path: '.env', required: false }],
       ...((name === 'web' || shared.length > 0) && {

@@ -7,6 +7,8 @@ export const dns = {
   'dns.domain-private': '{name} resolves to the mesh, at private addresses. Only clients in that network can reach it.',
   'dns.domain-missing':
     '{name} has no DNS record yet. A new record usually appears within minutes, but resolvers may take an hour.',
+  'dns.domain-other-record':
+    'Shoal manages the DNS zone {zone}, but {name} resolves to {addresses}. If your DNS provider has another record for that name, remove it, because Shoal does not replace it. To check, run: shoal dns check {zone}',
   'dns.domain-managed':
     'Shoal manages {name} in the DNS zone {zone}, so there is no record to create. It does not resolve to the mesh yet. If that lasts, run: shoal dns check {zone}',
   'dns.domain-elsewhere': '{name} resolves to {addresses}, not to the mesh. Replace its records at your DNS provider.',

@@ -49,7 +49,7 @@ export const ha = {
   'ha.still-single':
     'Database {database} is now a single server, without synchronous replication. When the cause is fixed, run `shoal db ha {database}`. Until then, restart any app that has a link for reads.',
   'ha.restored-in-place':
-    'Database {database} starts on the restored data as a single server, and then gets new standbys. That needs three hosts. Otherwise it stays a single server.',
+    'Database {database} starts on the restored data as a single server, and then gets new standbys. That needs three hosts. Otherwise it stays a single server. Times before the standbys run cannot be restored later, so wait with writes until `shoal db show {database}` lists the new range.',
   'ha.restored-single':
     'Database {database} was highly available, and comes back as a single server. When three hosts can run it, run `shoal db ha {database}`.',
   'ha.no-primary-to-copy':

@@ -52,7 +52,7 @@ export const mapping = {
   'mapping.shipped-file':
     '{path} is shipped as a read-only file, owned by root unless it is private. Edits arrive with a deploy.',
   'mapping.shipped-writable':
-    '{path} is shipped as a writable file. Each replica keeps its own copy until you change the file or its host fails.',
+    '{path} is shipped as a writable file. Each replica keeps its own copy until you change the file or its host fails, even briefly.',
   'mapping.separate-files':
     '{path} is mounted several times, and a write to one copy is not visible in the others, so mount its directory or add :ro.',
   'mapping.shipped-directory':
@@ -97,6 +97,8 @@ export const mapping = {
     'This port is published only on {address}, but the route {route} serves it to everyone; to restrict that, give the route a policy in x-shoal.routes.',
   'mapping.search-ended':
     'The mounted files are too large to search them all for access rules and fixed addresses, so check them yourself.',
+  'mapping.file-not-searched':
+    '{path} is too large to search for access rules and fixed addresses, so check it yourself.',
   'mapping.traefik-extras': 'The route does not apply this Traefik middleware: {names}.',
   'mapping.traefik-left':
     'Shoal creates no route from this rule, because "{proxy}" gets the requests for {host}. Through the Docker socket, it sees this service only if both run on the same host.',

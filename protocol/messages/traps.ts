@@ -35,6 +35,10 @@ export const traps = {
     '{name} no longer shares a network with {peers}, so their connections fail unless you also list its earlier networks.',
   'traps.sleeps':
     'Connections from {clients} fail while {name} sleeps, so give it an internal route or turn sleeping off.',
+  'traps.internal-route-skipped':
+    'On a worker, connections from {clients} skip the internal route of {name}, so they pass none of its policies and cannot wake it, unless you run these clients only on members.',
+  'traps.firewall-closed':
+    '{name} runs in host network mode, for which Shoal opens no ports, so allow those that it listens on if its host has a firewall.',
   'traps.authentication-stopped':
     '{name} stops running, so the requests that it authenticates for {routes} get status 503.',
   'traps.role-removed':

@@ -37,3 +37,15 @@ export function mayBeSecret({ name, value }: NamedValue): boolean {
   if (isRandomVariable(name) || DOUBTFUL_VALUE.test(value)) return true;
   return (SECRET_NAME.test(name) || DOUBTFUL_NAME.test(name)) && !ABOUT_SECRET.test(name) && !FLAG.test(value);
 }
+
+/** A long run of letters and digits, as random keys have. */
+const RANDOM_TEXT = /^(?=.*\d)(?=.*[a-z])[a-z\d]{24,}$/i;
+const NAMES_IDENTIFIER = /(^|_)(id|sha\d*|commit|revision|digest|checksum|version|release|image)$/i;
+
+/** Checks whether a variable that does not look like a secret by its name may hold one by its value. */
+export function hidesSecret(named: NamedValue): boolean {
+  const { name, value } = named;
+  const isPublic = NAMES_IDENTIFIER.test(name) || PUBLIC_PREFIXES.some((prefix) => name.startsWith(prefix));
+  if (isPublic || isRandomVariable(name) || looksSecret(named)) return false;
+  return DOUBTFUL_VALUE.test(value) || value.split(/[^a-z\d]/i).some((word) => RANDOM_TEXT.test(word));
+}

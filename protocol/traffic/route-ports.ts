@@ -27,3 +27,12 @@ export const isAwaitedRoute = (route: PortFacts, isNamedByDeploy = false): boole
 /** Checks whether a deploy keeps the running containers. It then waits for no port, so its routes are checked against them. */
 export const keepsContainers = ({ version, previous }: Pick<AppOperationRecord, 'version' | 'previous'>): boolean =>
   previous !== undefined && previous.version === version;
+
+type RouteTarget = Pick<RouteRecord, 'id' | 'targetPort' | 'role'>;
+
+/** Lists the planned routes that are new, or that send their traffic to another port or role. */
+export const redirectedRoutes = <T extends RouteTarget>(planned: readonly T[], existing: readonly RouteTarget[]): T[] =>
+  planned.filter(({ id, targetPort, role }) => {
+    const old = existing.find((each) => each.id === id);
+    return old?.targetPort !== targetPort || old.role !== role;
+  });

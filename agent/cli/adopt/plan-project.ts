@@ -18,9 +18,9 @@ import { lostSettingsOf } from './service-definition.ts';
 import { adoptableOf, type Surroundings } from './surroundings.ts';
 import { swarmFilesOf, whyNotSwarm } from './swarm.ts';
 
-/** These notes describe copies and placements that an adoption does not make. */
+/** These notes describe copies and placements that an adoption does not make, or a firewall that it leaves as it was. */
 const MISLEADING_NOTES =
-  /^(mapping\.(seeded|data-path|adopted-path|volume-name|traefik-route)|stacks\.(seeded-before|pinned|together|nested$))/;
+  /^(mapping\.(seeded|data-path|adopted-path|volume-name|traefik-route)|stacks\.(seeded-before|pinned|together|nested$)|traps\.firewall-closed)/;
 
 const UNADOPTED: Partial<Record<Data['kind'], string>> = {
   remote: 'the same remote volume',

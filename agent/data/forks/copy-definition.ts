@@ -3,7 +3,7 @@ import { noticeOf } from '../../../protocol/compose/notices.ts';
 import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
-import { looksSecret, type NamedValue } from '../../../protocol/stacks/looks-secret.ts';
+import { hidesSecret, looksSecret, type NamedValue } from '../../../protocol/stacks/looks-secret.ts';
 import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { withoutServices } from '../../stacks/deploys/core/database-parts.ts';
 import { currentSecret } from '../../stacks/deploys/core/plan-objects.ts';
@@ -116,15 +116,15 @@ async function load(
   return { ...loaded, notices: loaded.notices.filter(({ level }) => level === 'error') };
 }
 
-/** Warns of the secrets that the fork gets because no variable holds them. */
+/** Warns of the secrets that the fork gets because no variable holds them, or because their names do not give them away. */
 function reportWritten(apps: readonly StackApp[], { apps: before, filter }: CopiedSecrets): StackNotice[] {
   const original = new Set(before.flatMap(variablesOf).map(({ value }) => value));
-  const written = apps
-    .flatMap(variablesOf)
-    .filter((each) => original.has(each.value) && looksSecret(each) && !filter.isKept(each));
-  return noticeOf('warning', [...new Set(written.map(({ name }) => name))], (names) =>
-    msg('forks.written-in-file', { names }),
-  );
+  const copied = apps.flatMap(variablesOf).filter((each) => original.has(each.value) && !filter.isKept(each));
+  const namesOf = (test: (named: NamedValue) => boolean) => [...new Set(copied.filter(test).map(({ name }) => name))];
+  return [
+    ...noticeOf('warning', namesOf(looksSecret), (names) => msg('forks.written-in-file', { names })),
+    ...noticeOf('warning', namesOf(hidesSecret), (names) => msg('forks.may-be-secrets', { names })),
+  ];
 }
 
 /**

@@ -4,6 +4,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { overlay } from '../../foundation/catalog/core/overlay.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import { liveRoutes } from '../../traffic/ingress/core/live-routes.ts';
 import { decideLocally } from '../../workloads/apps/local-decisions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import { inventoryOf } from './core/inventory.ts';
@@ -49,13 +50,14 @@ function trapsOf(deps: StacksDeps, command: Reviewed, actor: Actor) {
   const { before, verdict } = decideLocally(deps, command, actor);
   const draft = { before, view: overlay(before, verdict.writes) };
   const own = command.kind === 'secret.set' ? undefined : command.app;
-  // The change may make its app the client of one that sleeps.
+  // The change may make its app the client of one that sleeps, or that has an internal route.
+  const routed = liveRoutes(before).flatMap((route) => (route.stack === stack && route.internal ? route.app : []));
   const others = before
     .list(appRecords.prefix(stack))
-    .flatMap(({ value }) => (own === undefined || value.sleepAfterMs ? value.name : []));
+    .flatMap(({ value }) => (own === undefined || value.sleepAfterMs || routed.includes(value.name) ? value.name : []));
   const names = own === undefined ? others : [own, ...others];
-  const hostCount = deps.platform.hosts().length;
-  const traps = findTraps(draft, { stack, names, pruned: [], hostCount, secrets: secretCodecOf(deps, stack) });
+  const hosts = deps.platform.hosts();
+  const traps = findTraps(draft, { stack, names, pruned: [], hosts, secrets: secretCodecOf(deps, stack) });
   if (command.kind !== 'app.deploy' && command.kind !== 'app.rollback') return traps;
   const appIn = (view: CatalogView) => {
     const live = readLiveApp(view, stack, command.app);

@@ -8,6 +8,8 @@ import { projectPathOf } from './files.ts';
 const FILE_BYTES_MAX = 256 * 1_024;
 const TOTAL_BYTES_MAX = 4 * 1_024 * 1_024;
 const PATHS_MAX = 2_048;
+/** Other large files are data, such as dumps and dashboards. */
+const CONFIGURATION_FILE = /(\.(conf|cfg|toml|ya?ml|template|htaccess)|Caddyfile)$/;
 
 export interface ConfigurationText {
   /** A key of the Compose file, or a path from the project's directory. */
@@ -46,7 +48,11 @@ function* filesAt(
     const stat = files.stat(path);
     if (stat?.kind === 'directory' && queue.size < PATHS_MAX)
       for (const name of files.list(path).slice(0, PATHS_MAX / 8)) queue.add(posix.join(path, name));
-    if (stat?.kind !== 'file' || stat.sizeBytes > FILE_BYTES_MAX || !take(stat.sizeBytes)) continue;
+    if (stat?.kind !== 'file') continue;
+    const isTooLarge = stat.sizeBytes > FILE_BYTES_MAX;
+    if (isTooLarge && CONFIGURATION_FILE.test(path))
+      context.root.get('services').warn(msg('mapping.file-not-searched', { path: projectPathOf(context, path) }));
+    if (isTooLarge || !take(stat.sizeBytes)) continue;
     const text = new TextDecoder().decode(files.read(path));
     if (!text.includes('\0')) yield { source: projectPathOf(context, path), text: text.replace(/^[ \t]*#.*/gm, '') };
   }

@@ -1056,3 +1056,41 @@ it('shows 300 hosts with 3,000 containers on the map, and updates when one chang
     await largeApi.close();
   }
 });
+
+it('asks before a reload discards an edited dialog or build definition', async () => {
+  const { page, visit } = await openSignedIn();
+  const isUnloadRefused = () => page.evaluate("!dispatchEvent(new Event('beforeunload', { cancelable: true }))");
+  await visit('access');
+  await page.getByRole('button', { name: 'Create a robot' }).click();
+  await page.getByRole('dialog').waitFor();
+  expect(await isUnloadRefused()).toBe(false);
+  await page.getByRole('dialog').getByRole('textbox').first().fill('ci');
+  await expect.poll(isUnloadRefused).toBe(true);
+  await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click();
+  await expect.poll(isUnloadRefused).toBe(false);
+  await visit('builds/new');
+  await page.getByRole('main').getByRole('textbox').first().fill('shop');
+  await expect.poll(isUnloadRefused).toBe(true);
+  await page.close();
+});
+
+it('names the downtime before it retries a reboot', async () => {
+  const { page, visit } = await openSignedIn();
+  const id = anOperation(mesh);
+  await page.route(`**/v1/operations/${id}`, async (route) => {
+    const operation = await (await route.fetch()).json();
+    const json = { ...operation, kind: 'reboot', state: 'failed', canRetry: true, steps: [] };
+    await route.fulfill({ json });
+  });
+  await visit(`operations/${id}`);
+  await page.getByRole('button', { name: 'Try again' }).click();
+  await page.getByRole('dialog').getByText('Apps that cannot move are down meanwhile.').waitFor();
+  await page.close();
+});
+
+it('says that the link to a new database needs the open tab', async () => {
+  const { page, visit } = await openSignedIn();
+  await visit('new/database?for=shop');
+  await page.getByText('Keep this tab open until the database runs.').waitFor();
+  await page.close();
+});

@@ -48,3 +48,9 @@ it('gives ssh the command on standard input, and revokes the token if it fails',
   expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('[-T -- me@h2 sh] LINE') });
   expect(api.asked('DELETE /v1/tokens/tk_1')).toHaveLength(1);
 });
+
+it('says that alerts do not watch a worker', async () => {
+  const stderrOf = async (...flags: string[]) => (await shoal(api.url, ['host', 'add', ...flags])).stderr;
+  expect(await stderrOf('--worker')).toContain('alerts do not watch');
+  expect(await stderrOf()).not.toContain('alerts');
+});

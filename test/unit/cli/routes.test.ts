@@ -82,6 +82,17 @@ describe('deploy --route', () => {
     expect(api.asked(`POST ${app}/routes`).map(({ body }) => Object(body).role)).toEqual(roles);
   });
 
+  it.each([
+    ['a new route', [], true],
+    ['another port', [{ ...named, targetPort: 81 }], true],
+    ['an unchanged route', [named], false],
+  ])('says only with --detach that a failure does not undo %s', async (_name, existing, isSaid) => {
+    api.json(`POST ${app}/routes/plan`, { routes: [named] });
+    api.list('GET /v1/routes', existing).operation(OP, [deployOf([], { state: 'succeeded' })]);
+    expect((await deploy('--detach')).stderr.includes('stay if the deploy fails: a.test:80')).toBe(isSaid);
+    expect((await deploy()).stderr).not.toContain('stay if the deploy fails');
+  });
+
   it('removes a new route if the deploy fails', async () => {
     const failed = deployOf([], { state: 'failed' });
     api.list('GET /v1/routes', []).operation(OP, [failed]).json(`GET /v1/operations/${OP}`, failed);

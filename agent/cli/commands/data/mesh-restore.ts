@@ -84,11 +84,16 @@ async function restoreBackup(session: Session, flags: RestoreFlags, args: readon
       const found = await daemon.checkBackup(config, source);
       return session.done(`checked ${describe(found)}`, found);
     }
+    if (access)
+      session.info(
+        'warning: if the old mesh still runs, stop it now. It can delete this backup before all is restored',
+      );
     const progress = byteProgress(session, 'restoring');
     const mesh = await daemon
       .restoreAgent(config, source, (bytes) => progress.show(bytes))
       .finally(progress[Symbol.dispose]);
     session.done(`created the mesh ${mesh.meshId} from ${describe(mesh)}`, mesh);
+    for (const warning of mesh.warnings) session.info(printable(`warning: ${warning}`));
     const waiting = `nothing is scheduled until these hosts rejoin: ${mesh.missingHosts.join(', ')}`;
     session.info(access ? 'the agent will restore the volumes' : printable(waiting));
     session.suggest('shoal agent restore show --wait   (once the agent runs)');

@@ -65,6 +65,7 @@ async function addHost(session: Session, flags: AddFlags, [destination]: readonl
     flags[key] && !(flags.worker && key === 'name') ? `--${key} ${shellQuote(flags[key])}` : [],
   );
   const created = { ...response, command: [response.command, ...options].join(' ') };
+  if (flags.worker) session.info('alerts do not watch the disks and memory of a worker, so monitor them from outside');
   if (destination !== undefined) return addOverSsh(session, destination, created);
   if (session.options.json === true) return session.json(created);
   session.info(printable(`Run this on the new machine (${created.platforms.join(' or ')}):\n`));

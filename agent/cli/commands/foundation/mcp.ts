@@ -10,7 +10,8 @@ interface McpFlags {
 
 const HELP = `
 A coding agent's client starts this command, and talks to it over stdin and stdout. It uses your login, which the API restricts:
-the agent gets no secret, deletes nothing, and confirms no plan. For example:
+the agent gets no secret, deletes nothing, and confirms no plan.
+With --write, the code that it deploys can still read the secrets of its app, and print them. For example:
   claude mcp add shoal -- shoal mcp --write`;
 
 export const mcpCommands: CommandModule = { add: addMcp };

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { INTERRUPTIONS, isInterrupting } from '../../../../protocol/foundation/interruptions.ts';
 import type { Detail } from '../../../../protocol/messages/message.ts';
 import {
   type AppOperation,
@@ -22,15 +23,6 @@ import { operationError, watchOperation } from '../../watch.ts';
 const UPGRADE = 'mesh-upgrade';
 const PREEMPTIONS_SHOWN = 10;
 const STATES: readonly Operation['state'][] = ['running', 'succeeded', 'failed', 'cancelled'];
-
-/** The kinds whose commands ask before they interrupt a service. A retry may come at a worse time, so it asks again. */
-const INTERRUPTIONS: Readonly<Record<string, string>> = {
-  reboot: 'This reboots the remaining hosts. Apps that cannot move are down meanwhile.',
-  'database-upgrade': 'Clients cannot connect to the database while its data is copied.',
-  'database-convert': 'The database restarts.',
-  'database-adopt': 'The database restarts.',
-  'database-rotate': 'The current password stops working, and the linked apps restart.',
-};
 
 interface ListFlags {
   readonly app?: string;
@@ -169,7 +161,7 @@ async function retryOperation(
   const api = await session.api();
   const params = { operation: await idOf(session, args) };
   const operation = await api.call('getOperation', { params });
-  const interruption = operation.canRetry ? INTERRUPTIONS[operation.kind] : undefined;
+  const interruption = operation.canRetry && isInterrupting(operation.kind) && INTERRUPTIONS[operation.kind];
   if (interruption) await confirm(session, flags, operation.id, `${operationTitle(operation)}: ${interruption}`);
   const response = await api.send('retryOperation', { params });
   await followOperation(session, flags, response, 'nothing was left to do');

@@ -88,7 +88,7 @@ export function draftStack(draft: Draft, given: StackDraftInput): DraftedStack {
     drifts,
     pruned,
     pins,
-    hostCount: fleet.hosts.length,
+    hosts: fleet.hosts,
   });
 
   const changes = changeSetOf(draft, input, parts, directories, baselines);

@@ -81,8 +81,9 @@ function judge(facts: DomainFacts): readonly [DomainCheck['state'], Message] {
       return ['proxied', msg('dns.domain-cloudflare', { name })];
     if (others.some((each) => isInRanges(trustedProxies, each))) return ['proxied', msg('dns.domain-proxy', values)];
   }
-  if (zone !== undefined)
-    return [others.length > 0 ? 'wrong' : 'missing', msg('dns.domain-managed', { name, zone: zone.name })];
+  if (zone !== undefined && others.length > 0)
+    return ['wrong', msg('dns.domain-other-record', { ...values, zone: zone.name })];
+  if (zone !== undefined) return ['missing', msg('dns.domain-managed', { name, zone: zone.name })];
   if (addresses.length === 0) return ['missing', msg('dns.domain-missing', { name })];
   if (others.length < addresses.length)
     return ['wrong', msg(others.every(isIpv6) ? 'dns.domain-stale-ipv6' : 'dns.domain-stale', values)];

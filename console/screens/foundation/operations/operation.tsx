@@ -6,6 +6,7 @@ import { nowMs } from '../../../store/clock.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useOperation, useStacks } from '../../../store/lists.ts';
 import { goTo } from '../../../store/router.ts';
+import { interruptionText } from '../../../text/interruption-text.ts';
 import { newText } from '../../../text/new-text.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
@@ -107,8 +108,15 @@ function Retry({ operation }: { readonly operation: Operation }) {
     const { id } = await call('retryOperation', { params: { operation: operation.id } });
     goTo(linkTo(['operations', id]));
   };
+  const interruption = interruptionText(operation.kind);
   return (
-    <ActionDialog title={operationTitle(operation)} action={t('operation.retry')} onSubmit={retry}>
+    <ActionDialog
+      title={operationTitle(operation)}
+      action={t('operation.retry')}
+      isDanger={interruption !== undefined}
+      onSubmit={retry}
+    >
+      {interruption !== undefined && <p>{interruption}</p>}
       <p>{t('operation.retryDescription')}</p>
     </ActionDialog>
   );

@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import { type DefinitionName, queueName } from '../../../../protocol/stacks/build-summary.ts';
 import { open } from '../../../api/client.ts';
@@ -6,6 +6,7 @@ import { problemOf } from '../../../api/problem.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useAsync } from '../../../store/resource.ts';
 import { goTo } from '../../../store/router.ts';
+import { useUnloadWarning } from '../../../store/use-unload-warning.ts';
 import { buildText } from '../../../text/build-text.ts';
 import { t } from '../../../text/text.ts';
 import { PageHead } from '../../../ui/panel.tsx';
@@ -35,6 +36,7 @@ export function EditScreen(params: DefinitionName) {
 /** Creates a build definition, or edits `original`. */
 export function DefinitionForm({ original }: { readonly original?: Original }) {
   const [draft, setDraft] = useState(() => draftOf(original?.definition));
+  useUnloadWarning(draft !== useRef(draft).current);
   const [errors, setErrors] = useState<DraftErrors>({});
   const [problem, setProblem] = useState<Problem>();
   const [isBusy, setBusy] = useState(false);

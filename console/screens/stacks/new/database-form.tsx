@@ -116,6 +116,7 @@ function Form({ suggest }: { readonly suggest: Suggest }) {
             onChoice={(value) => change({ target: value })}
           />
         )}
+        {target !== '' && <p class="muted small">{newText('keepOpen')}</p>}
         {target === '' && <TeamField />}
       </div>
       <Collapsible

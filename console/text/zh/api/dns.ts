@@ -6,6 +6,8 @@ export const dns: Record<keyof typeof english, string> = {
   'dns.domain-localhost': '{name} 始终解析到访问者自己的机器，无需 DNS 记录。',
   'dns.domain-private': '{name} 已解析到本网格的私有地址，只有该网络内的客户端可以访问。',
   'dns.domain-missing': '{name} 还没有 DNS 记录。新记录通常几分钟内生效，但解析器可能需要一小时。',
+  'dns.domain-other-record':
+    'Shoal 管理 DNS 区域 {zone}，但 {name} 解析到 {addresses}。如果 DNS 服务商处有该名称的其他记录，请将其删除，因为 Shoal 不会替换它。要检查，请运行：shoal dns check {zone}',
   'dns.domain-managed':
     'Shoal 在 DNS 区域 {zone} 中管理 {name}，无需创建记录。该域名尚未解析到本网格。如果持续如此，请运行：shoal dns check {zone}',
   'dns.domain-elsewhere': '{name} 解析到 {addresses}，而不是本网格。请在 DNS 服务商处替换其记录。',

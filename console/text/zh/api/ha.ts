@@ -45,7 +45,7 @@ export const ha: Record<keyof typeof english, string> = {
   'ha.still-single':
     '数据库 {database} 现在是单个服务器，没有同步复制。排除原因后请运行 `shoal db ha {database}`。在此之前，请重启使用只读链接的应用。',
   'ha.restored-in-place':
-    '数据库 {database} 会先以单个服务器在恢复的数据上启动，然后获得新的备库。这需要三台主机，否则它将保持为单个服务器。',
+    '数据库 {database} 会先以单个服务器在恢复的数据上启动，然后获得新的备库。这需要三台主机，否则它将保持为单个服务器。备库运行之前的时间点以后无法恢复，因此请等到 `shoal db show {database}` 列出新的范围后再写入。',
   'ha.restored-single':
     '数据库 {database} 原为高可用，恢复后是单个服务器。有三台主机可以运行它时，请运行 `shoal db ha {database}`。',
   'ha.no-primary-to-copy': '数据库 {database} 没有可供复制的稳定主库。请用 `shoal db show {database}` 检查后重试。',

@@ -42,7 +42,8 @@ export const mapping = {
   'mapping.external-config': '该配置读取自该堆栈的密钥“{name}”。',
   'mapping.volume-name': '卷“{volume}”属于此堆栈。使用同一名称的其他堆栈会得到各自的卷。',
   'mapping.shipped-file': '{path} 作为只读文件随服务分发，除私有文件外属主为 root。修改在部署后生效。',
-  'mapping.shipped-writable': '{path} 将作为可写文件分发。每个副本各自保留一份，直到你更改该文件或其主机发生故障。',
+  'mapping.shipped-writable':
+    '{path} 将作为可写文件分发。每个副本各自保留一份，直到你更改该文件或其主机发生故障（即使只是短暂故障）。',
   'mapping.separate-files': '{path} 被多次挂载，对一个副本的写入在其他副本中不可见，请挂载其目录或添加 :ro。',
   'mapping.shipped-directory': '{path} 作为只读目录随服务分发，包含 {count} 个文件。链接会变成副本，空目录会被省略。',
   'mapping.merged-directory': '{path} 中有其他挂载，因此其文件将逐个挂载；镜像在该处的其他文件仍然可见。',
@@ -78,6 +79,7 @@ export const mapping = {
   'mapping.bound-port-routed':
     '此端口只发布在 {address} 上，但路由 {route} 会向所有人提供它；如需限制，请在 x-shoal.routes 中为该路由设置策略。',
   'mapping.search-ended': '挂载的文件太大，无法全部搜索其中的访问规则和固定地址；请自行检查。',
+  'mapping.file-not-searched': '{path} 太大，无法在其中查找访问规则和固定地址，请自行检查。',
   'mapping.traefik-extras': '该路由不会应用以下 Traefik 中间件：{names}。',
   'mapping.traefik-left':
     'Shoal 不会根据此规则创建路由，因为 {host} 的请求由“{proxy}”接收。只有两者在同一主机上运行时，它才能通过 Docker 套接字发现此服务。',

@@ -107,7 +107,7 @@ it.for([{}, { only: ['db'] }])('restores into a new cluster, and undoes that fro
     await site.writeElsewhere('newest');
     const before = site.patroni.replicas.map(({ files }) => files);
     expect(await site.noticesOf(request)).toMatch(
-      /^The log archive of team.db reaches[^\n]*\nDatabase team.db starts on the restored data[^\n]*$/,
+      /^The log archive of team.db reaches[^\n]*\nDatabase team.db starts on the restored data[^\n]*lists the new range\.$/,
     );
     expect(await site.noticesOf({ into: { stack: 'team', name: 'db-data-1@1' } })).toContain('belongs to one replica');
     const undo = await site.restore(request);

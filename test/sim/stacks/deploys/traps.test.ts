@@ -54,6 +54,8 @@ const client = env('API=http://user:pw@api:80/v1');
 const sleeping = (route = '') => `x-shoal: { sleepAfter: 1h, routes: ["sleeps.test:80", ${route}] }`;
 const signIn = 'x-shoal: { routes: [{ route: "auth.test:80", policies: [{ forwardAuth: "sso:80/" }] }] }';
 const role = 'x-shoal: { roles: { primary: { tcp: 80 } } }';
+const internal = 'x-shoal: { routes: [{ route: "80", internal: true }] }';
+const onWorkers = 'x-shoal: { allowWorkers: true }';
 const caddy = 'image: "caddy:2", x-shoal: { routes: ["tls/proxy.test:443"] }';
 
 /** Each row has a message, what is deployed, the files that get that message, and those that get none. */
@@ -214,6 +216,17 @@ const cases: [string, Services | undefined, Services[], Services[]][] = [
     [{ web: `${two}, ${client}, x-shoal: { canary: 1 }` }],
     [],
   ],
+  [
+    'traps.internal-route-skipped',
+    undefined,
+    [{ api: internal, web: `${client}, ${onWorkers}` }],
+    [
+      { api: internal, web: client },
+      { api: '', web: `${client}, ${onWorkers}` },
+      { api: internal, web: onWorkers },
+    ],
+  ],
+  ['traps.firewall-closed', undefined, [{ web: 'network_mode: host' }], [{ web: 'network_mode: host, restart: "no"' }]],
   ['stacks.manual-standby', { web: stored }, [{ web: stored, volumes: 'one: { x-shoal: { standby: 1m } }' }], []],
   ['stacks.deletes-secrets', { web: 'secrets: [pw]' }, [{ web: '', secrets: '' }], []],
   ['stacks.deletes-networks', { web: 'networks: [back]' }, [{ web: '', networks: '' }], []],
@@ -262,6 +275,14 @@ it('checks the commands that have no plan', async () => {
   expect(await cli(`${web} --constraint host==h1 --dry-run`)).not.toContain('warning');
   expect(await cli(web)).toContain('warning: web can move to a host');
   expect(await cli('app rm solo/db --yes')).toContain('warning: db stops running');
+});
+
+it('warns when a command lets the client of an internal route run on workers', async () => {
+  await cli('deploy inner/api --image test:1');
+  await cli('route add inner/api 80 --internal');
+  const web = 'deploy inner/web --image test:1 -e API_HOST=api --dry-run';
+  expect(await cli(web)).not.toContain('warning');
+  expect(await cli(`${web} --allow-workers`)).toContain('warning: On a worker, connections from web skip');
 });
 
 it('prints a warning once for all services, and repeats no note about an unchanged one', async () => {

@@ -30,6 +30,7 @@ const kept = {
 const dropped = {
   [`members/${hostId}`]: { hostId, name: 'old' },
   'tokens/join': {},
+  'machines/pool/pool-1': {},
   'accesstokens/session': { type: 'session' },
   'accesstokens/root': { type: 'robot', hostId },
   'runs/team/job/1': { state: 'pending' },
@@ -85,7 +86,10 @@ async function hostWith(file: Uint8Array) {
 
 it('restores unknown kinds, but no members, join tokens, sessions or running work', async () => {
   const { dataDir, restore } = await hostWith(await encrypt(archive));
-  expect(await restore()).toMatchObject({ missingHosts: ['old'] });
+  expect(await restore()).toMatchObject({
+    missingHosts: ['old'],
+    warnings: [expect.stringContaining('pool/pool-1. They cost money')],
+  });
   const store = await LevelStore.open(join(dataDir, 'store'));
   const records = await Array.fromAsync(storedRecords(store)).finally(() => store.close());
   const values = Object.fromEntries(records.map(({ key, value }) => [key, JSON.parse(value)]));
@@ -133,4 +137,17 @@ it('reports a wrong passphrase of an upload as such', async () => {
   await writeFile(`${path}.key`, PASSPHRASE);
   const { stderr } = await shoal(api.url, ['backup', 'upload', path, 'shop', '--passphrase-file', `${path}.key`]);
   expect(stderr).toContain('passphrase is wrong');
+});
+
+it('warns that the old mesh can delete an off-site backup during its restore', async () => {
+  const { path, dataDir } = await hostWith(Buffer.from(PASSPHRASE));
+  const env = { DOCKER_HOST: `unix://${dataDir}.sock`, SHOAL_DOCKER_SOCKET: `${dataDir}.sock` };
+  const stderrOf = async (source: string, ...flags: string[]) => {
+    const args = ['agent', 'restore', source, '--passphrase-file', path, '--data-dir', dataDir, ...flags];
+    return (await shoal('http://127.0.0.1:1', args, { env })).stderr;
+  };
+  const target = ['s3:http://127.0.0.1:1/bucket', '--access-key-id', 'key', '--secret-key-file', path] as const;
+  expect(await stderrOf(...target)).toContain('It can delete this backup');
+  expect(await stderrOf(...target, '--check')).not.toContain('warning');
+  expect(await stderrOf(path)).not.toContain('warning');
 });

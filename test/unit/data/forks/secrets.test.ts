@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { credentialsOf } from '../../../../agent/data/forks/core/database-credentials.ts';
 import { SecretFilter } from '../../../../agent/data/forks/core/secret-filter.ts';
-import { looksSecret, type NamedValue } from '../../../../protocol/stacks/looks-secret.ts';
+import { hidesSecret, looksSecret, type NamedValue } from '../../../../protocol/stacks/looks-secret.ts';
 
 function filtered(values: Record<string, string>, { listed = [] as string[], credentials = [] as string[] } = {}) {
   const all: NamedValue[] = Object.entries(values).map(([name, value]) => ({ name, value }));
@@ -25,6 +25,18 @@ it.each([
   ['DB_PASSWORD', '', false],
 ])('%s=%s looks like a secret: %s', (name, value, expected) => {
   expect(looksSecret({ name, value })).toBe(expected);
+});
+
+it.each([
+  ['STRIPE', 'sk_live_a1b2c3d4e5f6g7h8i9j0k1l2', true],
+  ['FEED', 'https://feed.test/?token=abc', true],
+  ['SIGNER', '-----BEGIN PRIVATE KEY-----', true],
+  ['STRIPE_KEY', 'sk_live_a1b2c3d4e5f6g7h8i9j0k1l2', false],
+  ['GIT_COMMIT', 'a1'.repeat(20), false],
+  ['VITE_MAPS', 'a1'.repeat(20), false],
+  ['SITE', 'https://shop.example.com/a/very/long/path/2024', false],
+])('%s=%s is a secret that only its value gives away: %s', (name, value, expected) => {
+  expect(hidesSecret({ name, value })).toBe(expected);
 });
 
 describe('a withheld value', () => {

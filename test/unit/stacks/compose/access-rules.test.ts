@@ -176,6 +176,14 @@ it('warns if the configuration of one service is too large to search', () => {
   expect(text).toMatch(/^warning services: .*too large to search/m);
 });
 
+it.each([
+  ['site.conf', 1],
+  ['dump.sql', 0],
+])('names a configuration file that is too large to search: %s', (name, count) => {
+  const { text } = mapCompose({ web: mounted }, { files: { [`conf/${name}`]: 'x '.repeat(140_000) } });
+  expect(text.match(/^warning services: \.\/conf\/\S+ is too large to search/gm) ?? []).toHaveLength(count);
+});
+
 it('limits the search for all services together, and still finds a rule after those with large configs', () => {
   const large = Object.fromEntries(Array.from({ length: 40 }, (_, index) => [`s${index}`, 'configs: [large]']));
   const top = `configs: { large: { content: ${'x'.repeat(300_000)} } }`;

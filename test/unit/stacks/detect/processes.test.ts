@@ -39,6 +39,20 @@ describe('a generated Compose file', () => {
     expect(builds.map(({ args }) => args)).toEqual([{ VITE_API: '/api' }]);
   });
 
+  it.each([
+    ['ENTRYPOINT ["/rails/bin/start"]', 'command'],
+    ['COPY bin/start /usr/bin/\nENTRYPOINT ["tini", "--", "start"]', 'command'],
+    ['ENTRYPOINT ["/sbin/tini", "--"]', 'command'],
+    ['ENTRYPOINT ["/rails/bin/serve"]', 'entrypoint'],
+    ['ENTRYPOINT ["node", "../../server.js"]', 'entrypoint'],
+    ['ENTRYPOINT bin/start', 'entrypoint'],
+    ['ENTRYPOINT ["bin/start"]\nFROM b', 'entrypoint'],
+  ])("with %j, a worker's command is its %s", async (lines, key) => {
+    const scripts = { 'bin/start': 'prepare\nexec "${@}"\n', 'bin/serve': 'exec server "$@"\n' };
+    const services = await servicesOf({ ...scripts, Dockerfile: `FROM a\n${lines}`, Procfile: 'worker: work hard' });
+    expect(services).toMatchObject({ worker: { [key]: ['work', 'hard'] } });
+  });
+
   it('has no web service for a bot', async () => {
     expect(await servicesOf({ 'main.py': '', Procfile: 'bot: python main.py' })).toEqual({ bot: expect.anything() });
   });

@@ -51,6 +51,7 @@ describe('the check of a domain', () => {
     [{ addresses: ['192.168.1.9'], hosts: lan, floatingAddress: '192.168.1.9' }, 'ready', 'dns.domain-private'],
     [{ addresses: ['198.51.100.9'], hosts: lan }, 'unknown', 'dns.domain-maybe-router'],
     [{ zone }, 'missing', 'dns.domain-managed'],
+    [{ zone, addresses: ['198.51.100.9'] }, 'wrong', 'dns.domain-other-record'],
     [{ addresses: ['203.0.113.1'], zone: { ...zone, conflict } }, 'wrong', 'dns-sync.conflict'],
   ])('judges %j as %s', (facts, state, code) => {
     expect(check(facts)).toMatchObject({ state, codedDetail: { code } });

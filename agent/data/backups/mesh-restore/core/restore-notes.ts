@@ -47,6 +47,13 @@ function globalsWithPaths(records: RestoreInput['records']): string[] {
   });
 }
 
+/** Names the pool machines in a backup, which no restored mesh manages. */
+export function machineNotes(records: RestoreInput['records']): Message[] {
+  // Their module comes later, so its record kind cannot be imported.
+  const machines = records.flatMap(({ key, deleted }) => (deleted ? [] : (/^machines\/(.+)/.exec(key)?.[1] ?? [])));
+  return machines.length === 0 ? [] : [msg('offsite-restore.note-machines', listed(machines))];
+}
+
 /** Says what the chosen backup lacks, and how to get the host paths that it has. */
 export function notesOf(input: RestoreInput, placeholders: readonly ActiveCopy[]): Message[] {
   const { records, meshes, stacks, target, blobs } = input;
@@ -60,8 +67,6 @@ export function notesOf(input: RestoreInput, placeholders: readonly ActiveCopy[]
     .map(({ repository, tag }) => `${repository}:${tag}`);
   const gone = valuesOf(records, backupRecords).filter(({ places }) => places.every((place) => place === IN_MESH));
   const withPaths = globalsWithPaths(records);
-  // Their module comes later, so its record kind cannot be imported.
-  const machines = records.flatMap(({ key, deleted }) => (deleted ? [] : (/^machines\/(.+)/.exec(key)?.[1] ?? [])));
   const isFailed = (name: string) => meshes[0].failed.some((each) => each.kind === 'host-path' && each.name === name);
   const hostPaths = meshes.flatMap(({ hostPaths: all, takenAt: at }, index) =>
     all.flatMap(({ hostName: host, path, refs: [ref] }) =>
@@ -79,7 +84,7 @@ export function notesOf(input: RestoreInput, placeholders: readonly ActiveCopy[]
       }),
     ),
     ...lossNotes(input),
-    ...(machines.length === 0 ? [] : [msg('offsite-restore.note-machines', listed(machines))]),
+    ...machineNotes(records),
     ...(withPaths.length === 0 ? [] : [msg('offsite-restore.note-global-paths', listed(withPaths))]),
     ...(tags.length === 0 ? [] : [msg('offsite-restore.note-images', listed(tags))]),
     ...(gone.length === 0 ? [] : [msg('offsite-restore.note-in-mesh', { count: gone.length })]),

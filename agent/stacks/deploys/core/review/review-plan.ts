@@ -10,6 +10,7 @@ import { staysRemoved } from '../overrides/merge-route.ts';
 import { isRouteKey, routeKeyOf } from '../overrides/route-fields.ts';
 import { readRoute } from '../plan-routes.ts';
 import { findTraps } from '../traps/find-traps.ts';
+import type { Subject } from '../traps/trap.ts';
 import { describeChange, visibleChanges } from './describe-changes.ts';
 import { findRisks, type RisksInput } from './find-risks.ts';
 import type { Mask } from './mask.ts';
@@ -102,17 +103,17 @@ function reportOutcomes(
 interface Drafted extends Pick<RisksInput, 'drifts' | 'pruned' | 'pins'> {
   /** The source's, without overrides. */
   readonly document: PinnedDocument;
-  readonly hostCount: number;
+  readonly hosts: Subject['hosts'];
 }
 
 /** Reports the traps that are errors or warnings, and returns those that a user must confirm. */
 function* reviewTraps(
   draft: Draft,
   { stack, secrets }: ReviewInput,
-  { document, pruned, hostCount }: Drafted,
+  { document, pruned, hosts }: Drafted,
 ): Generator<Risk> {
   const names = document.apps.map(({ name }) => name);
-  for (const { level, app, message } of findTraps(draft, { stack, names, pruned, hostCount, secrets })) {
+  for (const { level, app, message } of findTraps(draft, { stack, names, pruned, hosts, secrets })) {
     if (level === 'risk') yield { kind: 'unsafe-change', app, message, needsConfirmation: true, blocksPush: true };
     else draft.report(level, message, document.apps.find(({ name }) => name === app)?.at);
   }

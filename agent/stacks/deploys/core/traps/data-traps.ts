@@ -21,9 +21,9 @@ export const encryptionKeyChanged: Trap = (app, old) => {
 
 /** The plan of a stack adds the constraint itself. A cluster or a volume may also tie the app to its host. */
 export const hostPathNotPinned: Trap = (subject) => {
-  const { name, spec, app, hostCount } = subject;
+  const { name, spec, app, hosts } = subject;
   const isTied = spec.constraints?.length || app.deployments.some(({ cluster }) => cluster !== 'default');
-  if (!spec.binds || spec.compose || spec.volumes || isTied || hostCount < 2 || app.mode !== undefined)
+  if (!spec.binds || spec.compose || spec.volumes || isTied || hosts.length < 2 || app.mode !== undefined)
     return undefined;
   const paths = lastingMountsOf(subject).flatMap(({ source = '', volume }) =>
     volume || isSystemPath(source) ? [] : source,

@@ -35,6 +35,8 @@ const TRAPS: readonly (readonly [Level, Trap])[] = [
   ['warning', outage.usedAppStopped],
   ['warning', outage.networkLeft],
   ['warning', outage.usedAppSleeps],
+  ['warning', outage.internalRouteSkipped],
+  ['warning', outage.firewallStaysClosed],
   ['warning', outage.proxyLosesCertificates],
   ['warning', outage.programSettingsWithheld],
 ];
@@ -45,7 +47,7 @@ interface TrapsInput {
   readonly names: readonly string[];
   /** The apps that will be removed, although the draft still has them. */
   readonly pruned: readonly string[];
-  readonly hostCount: number;
+  readonly hosts: Subject['hosts'];
   readonly secrets: Pick<SecretCodec, 'decrypt'>;
 }
 
@@ -61,7 +63,7 @@ function namedHostsOf({ env = {}, command = [] }: StoredSpec): string[] {
 }
 
 /** Returns the means to read the apps of a stack from one view. */
-function stackIn(view: CatalogView, { stack, pruned, hostCount, secrets }: TrapsInput) {
+function stackIn(view: CatalogView, { stack, pruned, hosts, secrets }: TrapsInput) {
   let all: Subject[] | undefined;
   function runningApps(): Subject[] {
     all ??= view.list(appRecords.prefix(stack)).flatMap(({ value }) => read(value.name) ?? []);
@@ -80,7 +82,7 @@ function stackIn(view: CatalogView, { stack, pruned, hostCount, secrets }: Traps
       .reduce((sum, each) => sum + (live.app.mode ? 1 : each.replicas && (each.autoscale?.max ?? each.replicas)), 0);
     // A database that shares an env file with the other apps does not connect to the hosts in it.
     const namedHosts = new Set(serverOf(spec) && !spec.command && !spec.entrypoint ? [] : namedHostsOf(spec));
-    return { ...live, name, spec, replicas, namedHosts, view, hostCount, runningApps, secretValueOf };
+    return { ...live, name, spec, replicas, namedHosts, view, hosts, runningApps, secretValueOf };
   }
   return { read, runningApps };
 }

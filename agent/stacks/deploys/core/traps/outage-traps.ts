@@ -1,3 +1,4 @@
+import { isUnwantedWorker, WORKER_LABEL } from '../../../../../protocol/foundation/worker-labels.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../../protocol/traffic/route-syntax.ts';
 import { appNamesOf } from '../../../../../protocol/workloads/app-names.ts';
@@ -57,6 +58,28 @@ export const usedAppSleeps: Trap = (app) => {
   );
   return clients.length > 0 && msg('traps.sleeps', { name: app.name, clients });
 };
+
+const mayRunOnWorker = ({ app, spec: { allowWorkers }, hosts }: Subject): boolean =>
+  allowWorkers === true ||
+  hosts.some(
+    ({ labels }) =>
+      labels[WORKER_LABEL] !== undefined &&
+      app.deployments.some(({ cluster }) => !isUnwantedWorker(labels, { cluster })),
+  );
+
+/** A worker has no proxy, so its containers connect straight to the replicas. */
+export const internalRouteSkipped: Trap = (app) => {
+  if (app.replicas === 0 || !app.routes.some(({ internal }) => internal)) return undefined;
+  const clients = clientsOf(app).flatMap((client) => (mayRunOnWorker(client) ? client.name : []));
+  return clients.length > 0 && msg('traps.internal-route-skipped', { name: app.name, clients });
+};
+
+/** Docker opens the firewall for published ports, and an app in host mode has none. A job rarely listens. */
+export const firewallStaysClosed: Trap = ({ name, app, spec, replicas }) =>
+  spec.networkMode === 'host' &&
+  replicas > 0 &&
+  (app.mode === undefined || app.mode === 'global') &&
+  msg('traps.firewall-closed', { name });
 
 export const authenticationAppStopped: Trap = ({ name, app: { stack }, replicas, view, runningApps }, old) => {
   if (replicas > 0 || old.replicas === 0) return undefined;

@@ -14,7 +14,7 @@ export interface Subject extends LiveApp {
   /** The host names in its variables and its command. */
   readonly namedHosts: ReadonlySet<string>;
   readonly view: CatalogView;
-  readonly hostCount: number;
+  readonly hosts: readonly { readonly labels: Readonly<Record<string, string>> }[];
   /** Lists the apps of the stack that have replicas. Call it last, because it reads them all. */
   runningApps(): readonly Subject[];
   secretValueOf(name: string): string | undefined;
