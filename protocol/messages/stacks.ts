@@ -34,6 +34,8 @@ export const stacks = {
   'stacks.unknown-dependency': '"{name}" depends on "{app}", which is not in the stack.',
   'stacks.cycle': 'The dependencies form a cycle: {apps* -> }. Remove one of them.',
   'stacks.never-completes': '"{name}" waits for "{app}" to complete, but that is not a job.',
+  'stacks.split-evenly':
+    'Half of the members do not respond. If they are only cut off, a deploy or rollback on their side can replace this one. Check the stack when they are back.',
   'stacks.build-needs-cli':
     'Images are built on the client. Deploy this file with shoal stack deploy, or name a pushed image in place of build.',
   'stacks.seed-needs-cli':

@@ -99,7 +99,7 @@ export const volumes = {
   'volumes.history': 'on {host}, last written at {at}',
   'volumes.history-in-use': 'on {host}, last written at {at} or later',
   'volumes.second-history':
-    'Volume "{volume}" has two histories. Its apps use the copy {current}. The old copy {id}, {other}, may have writes that they lack, because {cause}. Both are kept. To use the old copy instead, run `shoal volume switch {volume} --to {id}`. To look at it, run `{look}`. To delete it, run `shoal volume rm {volume} --old-copy {id}`.',
+    'Volume "{volume}" has two histories. Its apps use the copy {current}. The old copy {id}, {other}, may have writes that they lack, because {cause}. Both are kept, but backups have only the copy in use. To use the old copy instead, run `shoal volume switch {volume} --to {id}`. To look at it, run `{look}`. To delete it, run `shoal volume rm {volume} --old-copy {id}`.',
   'volumes.server-does-not-fit':
     'The server {image} does not fit the data in volume "{volume}", so it was not started. Shoal deploys {needed} instead.',
   'volumes.switched-not-healthy': 'The old copy on {host} is now current, but its apps are not healthy: {reason}',

@@ -1,3 +1,4 @@
+import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
@@ -82,6 +83,7 @@ export function draftStack(draft: Draft, given: StackDraftInput): DraftedStack {
 
   reportFinished(draft, apps);
   reportFailing(draft, apps, fleet);
+  if (fleet.isSplitEvenly) draft.report('warning', msg('stacks.split-evenly'));
   reportDiscardedWrites(draft, given, apps, written);
   const { review, baselines, restated } = reviewPlan(draft, input, {
     document: declaredDocumentOf(parts),

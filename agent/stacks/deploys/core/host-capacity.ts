@@ -26,6 +26,8 @@ export interface Fleet {
   readonly volumesOf: VolumePlacement['ofVersion'];
   /** Returns the hosts that machine pools could still add. */
   readonly newMachines?: (() => readonly HostView[]) | undefined;
+  /** Exactly half of the members do not respond. If they are only cut off, they accept deploys too. */
+  readonly isSplitEvenly?: boolean;
   readonly nowMs: number;
 }
 

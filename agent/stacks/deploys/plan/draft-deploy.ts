@@ -99,6 +99,7 @@ function fleetOf(deps: StacksDeps, takeover: Takeover | undefined): Fleet {
     containers: deps.view.containers(),
     volumesOf: deps.volumePlacement().ofVersion,
     newMachines: takeover ? undefined : deps.newMachines,
+    isSplitEvenly: !deps.view.conditions().majority && 2 * deps.view.aliveIds().length === deps.view.memberIds().length,
     nowMs: deps.clock.nowMs(),
   };
 }

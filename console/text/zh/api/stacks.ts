@@ -27,6 +27,8 @@ export const stacks = {
   'stacks.unknown-dependency': '“{name}”依赖的“{app}”不在堆栈中。',
   'stacks.cycle': '依赖形成了循环：{apps* -> }。请移除其中一个。',
   'stacks.never-completes': '“{name}”等待“{app}”完成，但后者不是任务。',
+  'stacks.split-evenly':
+    '一半的成员没有响应。如果它们只是被网络隔开，它们那一侧的部署或回滚可能取代此次部署。请在它们恢复后检查该堆栈。',
   'stacks.build-needs-cli': '镜像需要在客户端构建。请使用 shoal stack deploy 部署此文件，或用已推送的镜像代替 build。',
   'stacks.seed-needs-cli': '卷“{name}”需要从目录填充。请使用 shoal stack deploy 部署，或以只读方式挂载该目录。',
   'stacks.seed-not-shared': '卷“{name}”不是单个本地卷，无法从目录填充。请以只读方式挂载该目录。',

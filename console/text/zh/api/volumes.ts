@@ -84,7 +84,7 @@ export const volumes = {
   'volumes.history': '位于 {host}，最后写入于 {at}',
   'volumes.history-in-use': '位于 {host}，最后写入于 {at} 或更晚',
   'volumes.second-history':
-    '卷“{volume}”有两份历史。其应用使用的拷贝{current}。旧拷贝 {id} {other}，可能含有应用缺少的写入，因为{cause}。两份拷贝都会保留。如需改用旧拷贝，请运行 `shoal volume switch {volume} --to {id}`。如需查看，请运行 `{look}`。如需删除，请运行 `shoal volume rm {volume} --old-copy {id}`。',
+    '卷“{volume}”有两份历史。其应用使用的拷贝{current}。旧拷贝 {id} {other}，可能含有应用缺少的写入，因为{cause}。两份拷贝都会保留，但备份只包含正在使用的那一份。如需改用旧拷贝，请运行 `shoal volume switch {volume} --to {id}`。如需查看，请运行 `{look}`。如需删除，请运行 `shoal volume rm {volume} --old-copy {id}`。',
   'volumes.server-does-not-fit': '服务器 {image} 与卷“{volume}”中的数据不匹配，因此未启动。Shoal 将改为部署 {needed}。',
   'volumes.switched-not-healthy': '{host} 上的旧拷贝现已成为当前拷贝，但其应用不健康：{reason}',
   'volumes.switch-would-split':

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { traps } from '../../../../protocol/messages/traps.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import { startStackCli } from '../../../framework/stack-cli.ts';
@@ -302,4 +302,14 @@ it('announces the default backups with the first database of a stack', async () 
   const create = (name: string) => cli(`db create first/${name} --engine postgres --memory 64M --detach`);
   expect(await create('one')).toContain('shoal backup schedule first --off');
   expect(await create('two')).not.toContain('backup');
+});
+
+it('warns while half of the members do not respond', async () => {
+  const isWarned = async () =>
+    (await plan('fresh', { web: '' })).notices.some(({ codedDetail }) => codedDetail?.code === 'stacks.split-evenly');
+  expect(await isWarned()).toBe(false);
+  mesh.partition([1], [2]);
+  onTestFinished(() => mesh.heal());
+  await mesh.until('the other half is lost', () => !mesh.host(1).services.view.conditions().majority);
+  expect(await isWarned()).toBe(true);
 });
