@@ -24,6 +24,10 @@ export function isUnwantedWorker(
   return cluster === 'default' || cluster !== (labels[PRIVATE_CLUSTER_LABEL] ?? labels[WORKER_CLUSTER_LABEL]);
 }
 
+/** Checks whether a host is a worker that takes the apps of a cluster, even those without `allowWorkers`. */
+export const servesAsWorker = (labels: Readonly<Record<string, string>>, cluster: string): boolean =>
+  labels[WORKER_LABEL] !== undefined && !isUnwantedWorker(labels, { cluster });
+
 /** Checks whether an app's constraints allow only workers. */
 export const needsWorker = ({ constraints = [] }: { readonly constraints?: readonly Constraint[] }): boolean =>
   constraints.some(({ label, op }) => label === WORKER_LABEL && op === '==');

@@ -1,4 +1,4 @@
-import { isUnwantedWorker, WORKER_LABEL } from '../../../../../protocol/foundation/worker-labels.ts';
+import { servesAsWorker } from '../../../../../protocol/foundation/worker-labels.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../../protocol/traffic/route-syntax.ts';
 import { appNamesOf } from '../../../../../protocol/workloads/app-names.ts';
@@ -61,11 +61,7 @@ export const usedAppSleeps: Trap = (app) => {
 
 const mayRunOnWorker = ({ app, spec: { allowWorkers }, hosts }: Subject): boolean =>
   allowWorkers === true ||
-  hosts.some(
-    ({ labels }) =>
-      labels[WORKER_LABEL] !== undefined &&
-      app.deployments.some(({ cluster }) => !isUnwantedWorker(labels, { cluster })),
-  );
+  hosts.some(({ labels }) => app.deployments.some(({ cluster }) => servesAsWorker(labels, cluster)));
 
 /** A worker has no proxy, so its containers connect straight to the replicas. */
 export const internalRouteSkipped: Trap = (app) => {
