@@ -43,7 +43,7 @@ export const COMPLEX_FUNCTIONS: readonly string[] = [
   'agent/foundation/audit/record-requests.ts recordRequests',
   'agent/foundation/catalog/command-service.ts #runWithRetries',
   'agent/foundation/docker/dockerode/create-options.ts createOptions',
-  'agent/foundation/docker/dockerode/read-log.ts readLog',
+  'agent/foundation/docker/dockerode/read-log.ts readPastDamage',
   'agent/foundation/docker/engine-script.ts runScript',
   'agent/foundation/hosts/core/admission.ts decideAdmission',
   'agent/foundation/hosts/nat-detector.ts #detect',

@@ -2,6 +2,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { timestampKey } from '../../../../protocol/inspection/log-position.ts';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { LogMessage, LogRange } from '../engine.ts';
+import { fingerprintOf, nextNanosecond, ReplayFilter, UniqueTimes } from './exact-log.ts';
 import { LogFrameReader } from './log-frames.ts';
 
 const ATTEMPTS_MAX = 3;
@@ -15,11 +16,37 @@ const NEVER = '2200-01-01T00:00:00Z';
 /** Requests a part of a container's log from Docker. */
 export type OpenLog = (range: LogRange) => AsyncIterable<Buffer>;
 
+/** Reads a container's log. Each message comes once, and each line of a stream has a time of its own. */
+export async function* readLog(open: OpenLog, asked: LogRange): AsyncGenerator<readonly LogMessage[]> {
+  const since = asked.since === undefined ? '' : timestampKey(asked.since);
+  // `since` can be a time that `UniqueTimes` has assigned, which is a little later than Docker's.
+  const range = since === '' ? asked : { ...asked, since: new Date(Math.max(0, Date.parse(since) - 1)).toISOString() };
+  const replays = asked.follow ? new ReplayFilter((message) => countInLog(open, message)) : undefined;
+  const times = new UniqueTimes();
+  for await (const batch of readPastDamage(open, range)) {
+    const fresh = replays === undefined ? batch : await replays.filter(batch);
+    const messages = fresh.map((message) => times.assign(message)).filter(({ at }) => at >= since);
+    if (messages.length > 0) yield messages;
+  }
+}
+
+async function countInLog(open: OpenLog, wanted: LogMessage): Promise<number> {
+  const fingerprint = fingerprintOf(wanted);
+  const frames = new LogFrameReader();
+  let count = 0;
+  for await (const chunk of open({ follow: false, since: wanted.at, stream: wanted.stream })) {
+    const messages = frames.push(chunk);
+    count += messages.filter((message) => fingerprintOf(message) === fingerprint).length;
+    if (count > 0 && (messages.at(-1)?.at ?? '') > wanted.at) break;
+  }
+  return count;
+}
+
 /**
  * Reads a container's log, also past a line that a power cut or a full disk has damaged. At such a line, even if it is older than
  * `since`, Docker gives up or skips hundreds of lines without an error. Only `tail` starts behind it. A message marks the place.
  */
-export async function* readLog(open: OpenLog, asked: LogRange): AsyncGenerator<readonly LogMessage[]> {
+async function* readPastDamage(open: OpenLog, asked: LogRange): AsyncGenerator<readonly LogMessage[]> {
   const { since, until, stream, tail, follow } = asked;
   const newestAt = stream === undefined && tail !== 0 ? (await peek(open, { tail: 1 })).at : undefined;
   const isNewestAsked =
@@ -91,10 +118,4 @@ async function peek(open: OpenLog, range: Omit<LogRange, 'follow'>) {
     if (first !== undefined) return { at: first.at, hasFailed: false };
   }
   return { at: undefined, hasFailed: frames.hasFailed };
-}
-
-function nextNanosecond(at: string): string {
-  const nanos = Number(at.slice(23, 29)) + 1;
-  const time = new Date(Date.parse(`${at.slice(0, 23)}Z`) + Math.floor(nanos / 1e6)).toISOString();
-  return time.replace('Z', `${String(nanos % 1e6).padStart(6, '0')}Z`);
 }
