@@ -19,6 +19,9 @@ export const adoption = {
     'The old containers need the proxy {proxy}, which stack "{stack}" has replaced. First run: shoal adopt --undo {stack}',
   'adoption.given-back': 'The old containers of {project} run again on {host}.',
   'adoption.not-started': '{names} no longer {names|exists|exist}. Start {names|it|them} with the old manager.',
+  'adoption.waiting-for-port': 'Waiting for port {port} of {app}, which the old container had open',
+  'adoption.port-closed':
+    'The old container of {app} had port {port} open, but the new one did not open it within {duration}. {listening}. To wait longer, run: shoal adopt {project} --healthy-deadline 15m',
   'adoption.downtime': 'down for {duration}',
   'adoption.kept':
     'Stack "{stack}" has old containers. Start them with "shoal adopt --undo {stack}", or remove them with "shoal adopt --remove-old {stack}".',

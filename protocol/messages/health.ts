@@ -7,6 +7,9 @@ export const health = {
     'this deploy changed a port, and port {port} has stayed closed for {seconds} s. {listening}. Give the app and its route the same port',
   'health.port-closed':
     'The route {route} of {app} leads to port {port}, which does not accept connections yet. {listening}',
+  'health.waiting-for-published': 'Waiting for a published port to accept connections: {ports}. {listening}',
+  'health.published-closed': 'No published port accepts connections: {ports}. {listening}',
+  'health.app-ports-closed': '{app} runs, but may not work. {reason}',
   'health.listens-on': 'The container listens on {ports|port|ports} {ports}',
   'health.listens-on-loopback':
     'The container listens on {ports|port|ports} {ports}, but only on 127.0.0.1. Make it listen on 0.0.0.0',

@@ -23,6 +23,8 @@ export const logs = {
     '{host} cannot write its log history, so recent lines may be missing. Check its disk: {reason}',
   'logs.gap-rotated':
     'Lines between {from} and {to} may be missing, because Docker deleted them before the agent could read them.',
+  'logs.gap-removed':
+    'Lines between {from} and {to} may be missing, because the container was removed while the agent was down.',
   'logs.gap-too-fast':
     'About {count} lines between {from} and {to} were not kept, because the container wrote too fast.',
   'logs.gap-dropped':

@@ -26,7 +26,7 @@ export const steps = {
   'steps.check-repository': 'Read and verify the data',
   'steps.wait-for-replicas': 'Wait until the other replicas are healthy',
   'steps.wait-for-drills': 'Wait for other drills',
-  'steps.measure-downtime': 'Measure the downtime',
+  'steps.measure-downtime': 'Wait for the ports, and measure the downtime',
   'steps.prove-backup': 'Restore the backup as {name}',
   'steps.remove-copy': 'Remove the copy {name}',
   'steps.check-key': 'Check that all members have the key',

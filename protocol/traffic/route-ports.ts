@@ -1,5 +1,6 @@
 import type { AppOperationRecord } from '../schemas/foundation/operation.ts';
 import type { RouteRecord } from '../schemas/traffic/route.ts';
+import type { VersionSpec } from '../schemas/workloads/version.ts';
 
 type PortFacts = Pick<RouteRecord, 'protocol' | 'host' | 'default' | 'path' | 'options' | 'targetPort'> & {
   readonly role?: string | null;
@@ -27,3 +28,7 @@ export const isAwaitedRoute = (route: PortFacts, isNamedByDeploy = false): boole
 /** Checks whether a deploy keeps the running containers. It then waits for no port, so its routes are checked against them. */
 export const keepsContainers = ({ version, previous }: Pick<AppOperationRecord, 'version' | 'previous'>): boolean =>
   previous !== undefined && previous.version === version;
+
+/** Returns the container's TCP ports that a spec publishes on its host. */
+export const tcpPortsOf = ({ ports = [] }: Pick<VersionSpec, 'ports'>): number[] =>
+  ports.flatMap(({ container, protocol }) => (protocol === 'udp' ? [] : container));

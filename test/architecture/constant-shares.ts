@@ -114,7 +114,7 @@ export const notShared = {
     builds/refs:REFS_MAX builds/with-dockerfile:DOCKERFILE_KIB_MAX
     catalog/command-service:RELAYS_MAX catalog/steward:MAX_WAITING_PER_KEY events/event-recorder:MAX_PER_APP_AND_MINUTE
     mesh/byte-streams:DATA_BYTES_MAX
-    docker/read-log:COUNTED_MAX docker/read-log:MESSAGES_MAX
+    docker/exact-log:TWINS_ASKED_MAX docker/read-log:COUNTED_MAX docker/read-log:MESSAGES_MAX
     events/routes:LATE_EVENTS_MAX files/commit-image:CONFIG_BYTES_MAX files/container-tree:PARTS_MAX files/serve-sftp:PACKET_BYTES_MAX
     files/sftp-session:ENTRIES_MAX files/sftp-session:HANDLES_MAX files/sftp-session:READ_BYTES_MAX http/auth:TOKEN_MAX
     registry/auth-cache:EXPIRES_IN_S_MAX blobs/certificate:CERTIFICATE_BYTES_MAX blobs/der:VALUES_MAX registry/find-lineage:COMPARED_MAX
@@ -125,6 +125,7 @@ export const notShared = {
     blobs/peer-connections:ADDRESSES_MAX blobs/pieces:PIECES_MAX blobs/pieces:PIECE_BYTES_MAX blobs/replication:SKIPPED_MAX
     blobs/blob-calls:TICKETS_MAX
     registry/run-thread:MISSED_PINGS_MAX blobs/disk-store:REOPEN_BLOBS_MAX blobs/tracker-client:JOINS_MAX ingress/host-queries:BREAKERS_MAX
+    ingress/awaited-ports:ROUTED_PORTS_MAX ingress/awaited-ports:WARNINGS_MAX
     ingress/holders:HOST_PROBLEMS_MAX ingress/ingress-reader:WARNINGS_MAX ingress/nginx-proxy:MAX_STATE_BYTES ingress/password-hasher:PASSWORDS_MAX
     ingress/password-hasher:PASSWORD_BYTES_MAX ingress/route-probes:HOSTS_MAX ingress/route-probes:PORTS_MAX ingress/route-urls:HOSTS_MAX
     lib/token-bucket:TURN_BYTES_MAX logs/history-reader:ROUNDS_MAX logs/history-source:REMOVED_MAX logs/merged-logs:MERGE_ENTRIES_MAX
@@ -132,6 +133,7 @@ export const notShared = {
     logs/tail-lines:ROUND_BYTES_MAX network/dns-forwarder:SERVERS_MAX network/ruleset:WEIGHT_MAX network/traffic-split:WEIGHT_MAX
     placement/auction:ROUNDS_MAX placement/filter:CANDIDATES_MAX placement/rounds:DECISION_REFUSALS_MAX quotas/routes:HOLDERS_MAX
     quotas/usage-days:APP_ROWS_BYTES_MAX runtime/container:FAILURES_AFTER_READY_MAX runtime/container:FAILURES_MAX
+    runtime/published-port-waiter:PORTS_MAX
     runtime/executor:LOG_MAX_BYTES runtime/hostname:HOSTNAME_MAX runtime/net-prober:TABLE_BYTES_MAX ssh/connection:FORWARDS_MAX
     ssh/connection:SESSIONS_MAX ssh/run-shell:SIZE_MAX ssh/serve-socket:LOGIN_BYTES_MAX ssh/serve-socket:UNSENT_BYTES_MAX
     teams/approvals:NEEDS_ASKED_MAX teams/isolation-guard:GRANTS_SENT_MAX terminal/bridge-socket:UNSENT_BYTES_MAX terminal/find-end-reason:POLLS_MAX

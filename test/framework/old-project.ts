@@ -31,5 +31,5 @@ export async function runOldContainer(
   );
   await engine.setRestartPolicy(id, 'always', signal);
   await engine.start(id, signal);
-  return { id, name, isRunning: true, restartPolicy: 'always', stopGraceMs: 1_000, ports: [] };
+  return { id, name, app: 'db', isRunning: true, restartPolicy: 'always', stopGraceMs: 1_000, ports: [] };
 }

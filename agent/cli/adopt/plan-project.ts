@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { appNameOf } from '../../../protocol/compose/mapping/names.ts';
 import { parseImageReference } from '../../../protocol/images/image-reference.ts';
 import type { AdoptionRequest } from '../../../protocol/schemas/fleet/adoption.ts';
 import type { StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
@@ -110,7 +111,10 @@ export function planProject(
     ],
     request: {
       project: whole.name,
-      containers: stopped.flatMap(({ key, old }) => old.map((each) => ({ ...each, depth: depths.get(key) ?? 0 }))),
+      containers: stopped.flatMap(({ key, old }) => {
+        const app = document.apps.find(({ name }) => name === appNameOf(key))?.name;
+        return old.map((each) => ({ ...each, ...(app && { app }), depth: depths.get(key) ?? 0 }));
+      }),
       sharedNetworks: networks.shared,
       ...(oldProxy && { proxy: { container: oldProxy, stops: proxy.stops } }),
       compose: source.compose,

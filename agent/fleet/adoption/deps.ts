@@ -7,8 +7,8 @@ import type { NetworkServices } from '../../traffic/network/index.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
 
 export type AdoptionModuleDeps = DeploysModuleDeps &
-  Pick<RuntimeAdapters, 'engine'> &
-  Pick<RuntimeServices, 'fetchImage'> &
+  Pick<RuntimeAdapters, 'engine' | 'prober'> &
+  Pick<RuntimeServices, 'fetchImage' | 'hostCalls'> &
   Pick<NetworkServices, 'network'> &
   Pick<VolumesServices, 'volumeHost'> & { readonly hostId: HostId; readonly briefPauses: BriefPauses };
 

@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { OldContainer } from '../../../protocol/schemas/fleet/adoption.ts';
+import type { AppPort, OldContainer } from '../../../protocol/schemas/fleet/adoption.ts';
 import type { Engine, EngineContainer } from '../../foundation/docker/engine.ts';
 import { labelKeys } from '../../workloads/runtime/labels.ts';
 import { isInstanceOf } from './core/adoptions.ts';
@@ -14,6 +14,23 @@ export const isUp = ({ state }: EngineContainer): boolean => ['running', 'paused
 /** Lists the containers that Shoal did not create. */
 export const listUnmanaged = async (engine: Engine, signal: AbortSignal): Promise<EngineContainer[]> =>
   (await engine.list(signal)).filter(({ labels }) => !labels[labelKeys.mesh]);
+
+/** Lists the ports on which the old containers listen. The host's ports say nothing, because Docker's proxy accepts every connection. */
+export async function listOpenPorts(
+  { engine, prober }: AdoptionDeps,
+  containers: readonly OldContainer[],
+  signal: AbortSignal,
+): Promise<AppPort[]> {
+  const found = new Map<string, AppPort>();
+  for (const container of (await listUnmanaged(engine, signal)).filter(isUp)) {
+    const { app } = containers.find((old) => isInstanceOf(old, container)) ?? {};
+    if (app === undefined) continue;
+    const { pid } = (await engine.inspect(container.engineId, signal)) ?? {};
+    const listening = pid === undefined ? undefined : await prober.listeningPorts(pid);
+    for (const port of listening?.ports ?? []) found.set(`${app} ${port}`, { app, port });
+  }
+  return [...found.values()];
+}
 
 /** Names the container that keeps Swarm from deleting the anonymous volumes of a service. It never runs. */
 const holderOf = ({ name }: OldContainer): string => `${name}-adopted-volumes`;

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { AdoptedProject } from '../../../protocol/schemas/fleet/adoption.ts';
+import { AdoptedProject, AppPort } from '../../../protocol/schemas/fleet/adoption.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { formatDuration } from '../../../protocol/units.ts';
@@ -12,20 +12,23 @@ import type { Op } from '../../foundation/operations/op.ts';
 import { defineOperation, type OperationKind } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import type { ChangeSet } from '../../stacks/deploys/core/change-set.ts';
 import { stackOperationType } from '../../stacks/deploys/core/operation-types.ts';
 import { deployStepsOf, performDeploy, stackSequence } from '../../stacks/deploys/deploy-stack.ts';
 import { adoptedProjectRecords } from '../../stacks/deploys/records.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { AdoptedHost } from './adopted-host.ts';
+import { awaitPorts, onlyPublished } from './await-ports.ts';
 import { adoptVolumeWrites, releaseVolumeWrites } from './core/adopted-volumes.ts';
 import { adoptionFinish, adoptionUndo, adoptionWrite, isKept, readAdoption } from './core/adoptions.ts';
 import type { AdoptionDeps } from './deps.ts';
 import type { Neighbours } from './neighbours.ts';
+import { listOpenPorts } from './old-containers.ts';
 
 /** Each waits for a host that reboots, since only that host can leave its containers in a known state. */
 const task = { input: AdoptedProject, result: Type.Null(), waitsForHost: true };
-const prepareTask = defineHostTask('adoption.prepare', task);
+const prepareTask = defineHostTask('adoption.prepare', { ...task, result: Type.Array(AppPort) });
 const Image = Type.Object({ image: Type.String(), resolvedImage: Type.Optional(Type.String()) });
 const pullTask = defineHostTask('adoption.pull', { ...task, input: Type.Array(Image) });
 const takeOverTask = defineHostTask('adoption.take-over', task);
@@ -43,7 +46,10 @@ export function defineAdoptionOperations(
   const { records, clock, hostTasks, view } = deps;
   const now = () => timestamp({ nowMs: clock.nowMs() });
   const done = () => null;
-  hostTasks.serve(prepareTask, (adoption, { signal }) => host.prepare(adoption, signal).then(done));
+  hostTasks.serve(prepareTask, async (adoption, { signal }) => {
+    await host.prepare(adoption, signal);
+    return listOpenPorts(deps, adoption.containers, signal);
+  });
   hostTasks.serve(pullTask, (images, { signal }) =>
     Promise.all(images.map((image) => deps.fetchImage(image, signal))).then(done),
   );
@@ -87,35 +93,42 @@ export function defineAdoptionOperations(
       'measure-downtime',
     ],
     async run(op) {
-      let stoppedAtMs = 0;
+      let before = { stoppedAtMs: 0, ports: [] as AppPort[] };
       op.undo('start-old-containers', startOld(op), NO_TIMEOUT);
-      await performDeploy(deps, op, async ({ document }) => {
+      const stopOld = async (changes: ChangeSet) => {
         // Docker has the layers, but not yet under the names of the mesh's registry.
-        const images = document.apps
+        const images = changes.document.apps
           .flatMap(({ spec, images: pinned }) => imagesOf({ spec, ...pinned }))
           .map(({ image, resolvedImage }) => ({ image, ...(resolvedImage && { resolvedImage }) }));
         await op.step(
           'pull-images',
           withAdoption(op, (step, { hostId }) => step.onHost(hostId, pullTask, images)),
         );
+        let ports: AppPort[] = [];
         const adoptVolumes = withAdoption(op, async (step, adoption) => {
-          await step.onHost(adoption.hostId, prepareTask, adoption);
+          ports = onlyPublished(changes, await step.onHost(adoption.hostId, prepareTask, adoption));
           await step.write(() => adoptVolumeWrites(records, adoption, now()));
         });
-        stoppedAtMs = await op.step('adopt-volumes', (step) => adoptVolumes(step).then(() => clock.nowMs()));
+        before = await op.step('adopt-volumes', async (step) => {
+          await adoptVolumes(step);
+          return { stoppedAtMs: clock.nowMs(), ports };
+        });
         await op.step(
           'stop-old-containers',
           withAdoption(op, (step, adoption) => step.onHost(adoption.hostId, takeOverTask, adoption)),
         );
-      });
-      await op.step(
-        'measure-downtime',
-        withAdoption(op, (step, adoption) => {
-          const downtimeMs = Math.max(0, Math.round((clock.nowMs() - stoppedAtMs) / 100) * 100);
-          step.summary = { message: msg('adoption.downtime', { duration: formatDuration(downtimeMs) }) };
-          return step.write(() => [adoptionWrite({ ...adoption, downtimeMs })]);
-        }),
-      );
+      };
+      const measureDowntime = (changes: ChangeSet) =>
+        op.step(
+          'measure-downtime',
+          withAdoption(op, async (step, adoption) => {
+            await awaitPorts(deps, step, adoption, changes, before.ports);
+            const downtimeMs = Math.max(0, Math.round((clock.nowMs() - before.stoppedAtMs) / 100) * 100);
+            step.summary = { message: msg('adoption.downtime', { duration: formatDuration(downtimeMs) }) };
+            return step.write(() => [adoptionWrite({ ...adoption, downtimeMs })]);
+          }),
+        );
+      await performDeploy(deps, op, stopOld, measureDowntime);
     },
   });
 

@@ -14,7 +14,7 @@ import type { MetricDefinition } from '../../foundation/lib/module.ts';
 import { counter, gauge } from '../../foundation/lib/module.ts';
 import type { IngressAdapters, IngressServices } from '../../traffic/ingress/index.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
-import { beforeContainerRemoval, containerLogs } from '../../workloads/runtime/extension-points.ts';
+import { beforeContainerRemoval, containerLogs, containerVanished } from '../../workloads/runtime/extension-points.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
 import type { AccessReaderDeps } from './access/access-reader.ts';
 import { AccessReader } from './access/access-reader.ts';
@@ -44,6 +44,7 @@ export const logsModule = {
   routes: [logRoutes, accessLogRoutes],
   adds: {
     saveLastLines: beforeContainerRemoval,
+    recordLostLines: containerVanished,
     containerLogs,
   },
 };
@@ -176,6 +177,7 @@ export function createLogsModule(deps: LogsModuleDeps) {
       if (extra === undefined) await sources?.finish(identity);
       await Promise.all([history.collector.finish(container, engineId), forwarding.finish(container, engineId)]);
     },
+    recordLostLines: (container) => history.collector.recordLoss(container),
     containerLogs: sources,
   };
 

@@ -13,7 +13,13 @@ import { lateMessage } from '../../workloads/apps/core/deploy/lifecycle.ts';
 import { readAppOperation } from '../../workloads/apps/core/operations.ts';
 import { appRecords, runRecords } from '../../workloads/apps/records.ts';
 import { HEALTHY_DEADLINE_MS } from '../../workloads/runtime/core/startup.ts';
-import type { AppChanges, ChangeSet, PinnedApp, RouteChoices } from './core/change-set.ts';
+import {
+  type AppChanges,
+  type ChangeSet,
+  type PinnedApp,
+  publishedPortsOf,
+  type RouteChoices,
+} from './core/change-set.ts';
 import { isAwaited, isMet, mayTryAgain, RETRY_DELAYS_MS } from './core/dependencies.ts';
 import { firstStartOf } from './core/first-starts.ts';
 import { isProtected, readRoute } from './core/plan-routes.ts';
@@ -109,7 +115,8 @@ function firstStartDeadline(
   let sinceMs: number | undefined;
   return () => {
     const container = firstStartOf(records, stack, name, view.containersOf(stack, name));
-    if (container === undefined) return;
+    // One that only waits for a published port counts as ready at its deadline.
+    if (container === undefined || container.health === 'none') return;
     sinceMs ??= clock.monotonicMs();
     if (clock.monotonicMs() - sinceMs >= deadlineMs)
       throw new ShoalError('container-unhealthy', lateMessage(container, deadlineMs));
@@ -171,16 +178,18 @@ export async function stopRuns(step: StackStep, app: string, isSelected: (job: R
 /** Waits for an app's dependencies, and for the release commands that come before it. Returns false if that would never end. */
 async function awaitDependencies(
   step: StackStep,
-  { releaseCommands = [] }: ChangeSet,
+  changes: ChangeSet,
   { name, dependsOn = [] }: PinnedApp,
 ): Promise<boolean> {
+  const { releaseCommands = [] } = changes;
   const { stack, deps } = step;
   const { change } = appOf(step.operation, name);
   const commands = change === 'unchanged' ? [] : releaseCommandsBefore(releaseCommands, name);
   const unmet = (operation = step.operation) => [
     ...dependsOn.flatMap((dependency) => {
       const app = appOf(operation, dependency.app);
-      return isMet(dependency, app, deps.view.containersOf(stack, app.name)) ? [] : app;
+      const hasPorts = publishedPortsOf(changes, app.name).length > 0;
+      return isMet(dependency, app, deps.view.containersOf(stack, app.name), hasPorts) ? [] : app;
     }),
     ...commands
       .map(({ app, deploy }) => ({ name: deploy.app, ...progressOf(operation, `release-command ${app}`) }))

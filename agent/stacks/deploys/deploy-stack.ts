@@ -50,11 +50,12 @@ export const stackSequence = (deps: StacksDeps) => ({
     !deps.cipher.lacksKeyFor(deps.records.get(chunkRecords.key(stack, id, 0))?.text ?? ''),
 });
 
-/** The stage *perform*: sends the change set of a deploy, a rollback, a fork or an adoption. `begin` runs its first steps. */
+/** The stage *perform*: sends the change set of a deploy, a rollback, a fork or an adoption. `begin` runs its first steps, and `verify` the last that can undo it. */
 export async function performDeploy(
   deps: StacksDeps,
   op: Op<StackInput>,
   begin?: (changes: ChangeSet) => Promise<void>,
+  verify?: (changes: ChangeSet) => Promise<void>,
 ): Promise<void> {
   const changes = readChanges(deps, op.stack, op.record.id);
   const { setup, fork, document, rollsBack } = changes;
@@ -81,6 +82,7 @@ export async function performDeploy(
   const lateFailure = await failureOf(finalize());
   if (failure ?? lateFailure) throw failure ?? lateFailure;
 
+  await verify?.(changes);
   if (!op.record.isCommitted) checkNoCrash(deps, op, changes);
   await op.commit();
   const removed = removedAppsOf(asStackRun(op.record), changes);

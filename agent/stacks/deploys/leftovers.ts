@@ -1,7 +1,8 @@
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
-import type { ChangeSet } from './core/change-set.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import { type ChangeSet, publishedPortsOf } from './core/change-set.ts';
 import { appsToKeep, firstStartOf, hasData } from './core/first-starts.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
 import type { StackRun } from './core/operation-types.ts';
@@ -43,9 +44,24 @@ export function describeLeftovers(
   const volumes = volumesOf(deps.records, stack, inventoryOf(deps.records, stack))
     .filter(({ name }) => !changes.existingVolumes.includes(name))
     .map(({ name }) => `${stack}/${name}`);
+  const unchecked = volumes.length > 0 ? removedUnchecked(deps, operation, changes) : [];
   return [
     ...(names.length > 0 ? [msg('stacks.left-starting', { names, app: `${stack}/${names[0]}` })] : []),
     ...(others.length > 0 ? [msg('stacks.left-needed', { names: others })] : []),
     ...(volumes.length > 0 ? [msg('stacks.volumes-kept', { volumes })] : []),
+    ...(unchecked.length > 0 ? [msg('stacks.removed-unchecked', { names: unchecked })] : []),
   ];
+}
+
+/** Returns the new apps with data that were removed again, although nothing could show whether they had finished starting. */
+function removedUnchecked({ records }: StacksDeps, operation: StackRun, changes: ChangeSet): string[] {
+  const { stack, kind } = operation;
+  if (kind === 'stack-adopt') return [];
+  return changes.document.apps.flatMap((app) => {
+    const { name, spec, mode } = app;
+    const { change, state } = appOf(operation, name);
+    const isRemoved = change === 'create' && state === 'done' && readApp(records, stack, name) === undefined;
+    const isChecked = (spec.health ?? spec.imageHealth) !== undefined || publishedPortsOf(changes, name).length > 0;
+    return isRemoved && !isChecked && mode !== 'cron' && hasData(records, stack, app) ? name : [];
+  });
 }

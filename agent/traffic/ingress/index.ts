@@ -24,10 +24,10 @@ import { networkCheck, networkExtension } from '../network/extension-points.ts';
 import type { NetworkServices } from '../network/index.ts';
 import type { IngressApi } from './api.ts';
 import { ingressCommands, ingressResource } from './commands.ts';
-import { awaitedPortsOf, isWaking } from './core/awaited-ports.ts';
+import { awaitedPortsOf, closedPortWarnings, isWaking, routedPortsOf } from './core/awaited-ports.ts';
 import { servedNames } from './core/desired-proxy.ts';
 import { isDownForPortChange } from './core/is-down-for-port-change.ts';
-import { reportsOf, rolloutWarnings } from './core/proxy-reports.ts';
+import { isRecentRollout, reportsOf, rolloutWarnings } from './core/proxy-reports.ts';
 import type { ProxyState, ProxyStats } from './core/proxy-state.ts';
 import { occupiedPortsOf } from './core/route-table.ts';
 import { sleepers, webPortsTaken } from './extension-points.ts';
@@ -157,13 +157,21 @@ export function createIngressModule(base: IngressModuleDeps) {
       const original = canonicalJson(hashed) === canonicalJson(command) ? {} : { originalRequest: hashed };
       return runner.submit({ ...hashed, usedPorts: await queries.usedPorts([command]) }, { ...context, ...original });
     },
-    operationWarnings: (operation) =>
-      rolloutWarnings(operation, table(), reportsOf(base.view.hosts()), base.clock.nowMs()),
+    operationWarnings: (operation) => {
+      if (!isRecentRollout(operation, base.clock.nowMs())) return [];
+      const isOwn = ({ stack, app }: { stack: string; app: string }) =>
+        'stack' in operation && operation.stack === stack && (!('app' in operation) || operation.app === app);
+      return [
+        ...rolloutWarnings(operation, table(), reportsOf(base.view.hosts()), base.clock.nowMs()),
+        ...closedPortWarnings(base.view.containers().filter(isOwn)),
+      ];
+    },
     proxy: controller,
     routeProbes: createRouteProbes({ ...deps, ports, boundPorts: () => controller.boundPorts }),
     routePorts,
     containerReadiness: {
       awaitedPorts: (container) => awaitedPortsOf(catalogViewOf(catalog), container),
+      routedPorts: (container) => routedPortsOf(catalogViewOf(catalog), container),
       isDownForPortChange: (...args) => isDownForPortChange(catalogViewOf(catalog), ...args),
       isWaking: (container) => isWaking(catalogViewOf(catalog), container),
     },

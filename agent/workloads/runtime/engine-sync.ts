@@ -87,6 +87,7 @@ export class EngineSync {
 
     const isFirstList = state.engine === 'unknown';
     if (isFirstList) save(wanted.retain(new Set(classified.own.keys())));
+    for (const container of this.#deps.last.takeVanished(classified.own)) void options.onVanished?.(container);
     // After a full resync all containers are known, so this also deletes files left by an earlier agent process.
     const isFullResync = snapshot.images !== undefined;
     if (isFullResync) collectFiles();

@@ -10,6 +10,7 @@ import {
   containerNetwork,
   containerReadiness,
   containerSecrets,
+  containerVanished,
   containerVolumes,
   hostReport,
   reservedPorts,
@@ -40,6 +41,7 @@ export function extendedOptions({ extensions }: WithExtensions) {
     confinementOf: (...args) => extensions.one(containerConfinement)(...args),
     awaitedPorts: (container) => readiness().awaitedPorts(container),
     isDownForPortChange: (...args) => readiness().isDownForPortChange(...args),
+    routedPorts: (container) => readiness().routedPorts(container),
     isWaking: (container) => readiness().isWaking(container),
     adoptedSettingsOf: (container) => extensions.one(adoptedSettings)(container),
     async beforeStart(...args) {
@@ -47,6 +49,9 @@ export function extendedOptions({ extensions }: WithExtensions) {
     },
     async beforeRemove(...args) {
       await Promise.all(extensions.all(beforeContainerRemoval).map((hook) => hook(...args)));
+    },
+    async onVanished(container) {
+      await Promise.all(extensions.all(containerVanished).map((hook) => hook(container)));
     },
     routePorts: () => extensions.all(reservedPorts).flatMap((read) => read()),
     volumeQuotaBytesOf: (team) => extensions.one(volumeQuota)(team),

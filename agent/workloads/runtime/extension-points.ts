@@ -93,10 +93,12 @@ export const containerConfinement = defineProvider<NonNullable<HostAgentOptions[
       : { refusal: { team, needs: ['the module tenancy/teams'] }, canSteerPrograms: false },
 });
 
-export const containerReadiness = defineProvider<Provided<'awaitedPorts' | 'isDownForPortChange' | 'isWaking'>>({
+export const containerReadiness = defineProvider<
+  Provided<'awaitedPorts' | 'routedPorts' | 'isDownForPortChange' | 'isWaking'>
+>({
   name: 'runtime.containerReadiness',
   description: 'Names the ports on which a container must listen before it is ready',
-  default: { awaitedPorts: () => [], isDownForPortChange: () => false, isWaking: () => false },
+  default: { awaitedPorts: () => [], routedPorts: () => [], isDownForPortChange: () => false, isWaking: () => false },
 });
 
 export const adoptedSettings = defineProvider<NonNullable<HostAgentOptions['adoptedSettingsOf']>>({
@@ -118,6 +120,11 @@ export const hostRule = definePoint<GuardedHostCallsDeps['whyNotOn']>({
 export const beforeContainerRemoval = definePoint<NonNullable<HostAgentOptions['beforeRemove']>>({
   name: 'runtime.beforeContainerRemoval',
   description: 'Runs before a container is removed, while its output can still be read',
+});
+
+export const containerVanished = definePoint<NonNullable<HostAgentOptions['onVanished']>>({
+  name: 'runtime.containerVanished',
+  description: 'Runs for each container that was removed from Docker while the agent was down',
 });
 
 export const reservedPorts = definePoint<() => readonly PortKey[]>({

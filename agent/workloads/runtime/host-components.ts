@@ -28,6 +28,7 @@ import { LastContainers } from './last-containers.ts';
 import type { HostAgentOptions } from './options.ts';
 import { PortWaiter } from './port-waiter.ts';
 import { Preemptor } from './preemptor.ts';
+import { PublishedPortWaiter } from './published-port-waiter.ts';
 import { RecordFeed } from './record-feed.ts';
 import { RoleWatcher } from './role-watcher.ts';
 import { Supervisor } from './supervisor.ts';
@@ -60,6 +61,7 @@ export class HostComponents {
   readonly extraRemover: ExtraRemover;
   readonly checker: HealthChecker;
   readonly ports: PortWaiter;
+  readonly publishedPorts: PublishedPortWaiter;
   readonly roles: RoleWatcher;
   readonly checkOutput: CheckOutputReader;
   readonly supervisor: Supervisor;
@@ -95,6 +97,7 @@ export class HostComponents {
     this.roles = this.#createRoleWatcher();
     this.checkOutput = new CheckOutputReader({ engine, clock, apply: this.#apply });
     this.ports = this.#createPortWaiter();
+    this.publishedPorts = this.#createPublishedPortWaiter();
     this.supervisor = this.#createSupervisor();
     this.watcher = this.#createEngineSync().watcher;
   }
@@ -107,6 +110,7 @@ export class HostComponents {
     this.extraRemover.stop();
     this.checker.stop();
     this.ports.stop();
+    this.publishedPorts.stop();
     this.roles.stop();
     this.checkOutput.stop();
     this.supervisor.stop();
@@ -263,6 +267,12 @@ export class HostComponents {
     });
   }
 
+  #createPublishedPortWaiter(): PublishedPortWaiter {
+    const { clock, prober, routedPorts = () => [] } = this.#options;
+    const apply: Supervisor['apply'] = (containerId, event) => this.supervisor.apply(containerId, event);
+    return new PublishedPortWaiter({ clock, prober, routedPorts, apply, ports: this.ports });
+  }
+
   #createSupervisor(): Supervisor {
     const options = this.#options;
     const { clock } = options;
@@ -273,6 +283,7 @@ export class HostComponents {
         effect.type === 'check' ? this.checker.check(container, effect) : this.executor.perform(container, effect),
       onStep: (container) => {
         this.ports.follow(container);
+        this.publishedPorts.follow(container);
         this.roles.follow(container);
         this.checkOutput.follow(container);
         this.extras.follow(container);

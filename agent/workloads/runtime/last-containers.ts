@@ -31,6 +31,7 @@ export class LastContainers {
   readonly #clock: Clock;
   readonly #save: (write: Promise<void>) => void;
   #written = '';
+  #hasCompared = false;
   #atLoad: ReadonlyMap<ContainerId, ContainerState> = new Map();
   #containers: readonly ContainerState[] = [];
   #cancel: (() => void) | undefined;
@@ -55,6 +56,13 @@ export class LastContainers {
   /** Returns a container as the previous agent process last saved it. */
   get(containerId: ContainerId): ContainerState | undefined {
     return this.#atLoad.get(containerId);
+  }
+
+  /** Returns the containers of the previous agent process that are not among these. Only the first call returns any. */
+  takeVanished(found: ReadonlyMap<ContainerId, unknown>): ContainerState[] {
+    const all = this.#hasCompared ? [] : [...this.#atLoad.values()];
+    this.#hasCompared = true;
+    return all.filter(({ id }) => !found.has(id));
   }
 
   keep({ containers }: HostRecord): void {

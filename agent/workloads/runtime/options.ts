@@ -2,7 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { SharedNetworks } from '../../../protocol/schemas/fleet/adoption.ts';
-import type { HostBlobs, PullProgress } from '../../../protocol/schemas/foundation/host.ts';
+import type { ContainerState, HostBlobs, PullProgress } from '../../../protocol/schemas/foundation/host.ts';
 import type { AlertReport } from '../../../protocol/schemas/health/alert.ts';
 import type { PathReport } from '../../../protocol/schemas/traffic/nat-paths.ts';
 import type { NetworkReport } from '../../../protocol/schemas/traffic/network-health.ts';
@@ -29,6 +29,7 @@ import type { Machine, MachineFacts } from './machine.ts';
 import type { MountFiles } from './mount-files.ts';
 import type { PortWaiterDeps } from './port-waiter.ts';
 import type { Prober } from './prober.ts';
+import type { PublishedPortWaiterDeps } from './published-port-waiter.ts';
 import type { RoleWatcherDeps } from './role-watcher.ts';
 import type { HostTeams } from './team-shares.ts';
 
@@ -112,6 +113,7 @@ export interface HostAgentOptions {
   readonly siblingsOf?: RoleWatcherDeps['siblingsOf'];
   readonly awaitedPorts?: PortWaiterDeps['awaitedPorts'];
   readonly isDownForPortChange?: PortWaiterDeps['isDownForPortChange'];
+  readonly routedPorts?: PublishedPortWaiterDeps['routedPorts'];
   readonly isWaking?: PortWaiterDeps['isWaking'];
   /** Returns what is wrong with this host's proxy, for the host record. */
   readonly proxyReport?: () => ProxyReport | undefined;
@@ -131,6 +133,8 @@ export interface HostAgentOptions {
   ) => Promise<boolean>;
   /** Runs before a container is removed, so that its last log lines can be saved. `extra` names a sidecar or init container. */
   readonly beforeRemove?: (container: ContainerIdentity, engineId: string, extra?: string) => Promise<void>;
+  /** Runs for a container that the previous agent process reported, and that Docker no longer has. */
+  readonly onVanished?: (container: ContainerState) => Promise<void>;
 }
 
 /** What the runtime needs from the images module. */

@@ -21,7 +21,10 @@ const LATER_EVERY_MS = 500;
 const LISTING_TTL_MS = 1_000;
 const LISTINGS_AT_ONCE = 8;
 /** How long a container may listen only on other ports, if its deploy has changed a port and stopped the old replica. */
-const ELSEWHERE_MS = 60_000;
+export const ELSEWHERE_MS = 60_000;
+
+/** Returns the pause before closed ports are tried again. */
+export const pollDelayMs = (waitedMs: number): number => (waitedMs < EARLY.untilMs ? EARLY.everyMs : LATER_EVERY_MS);
 
 export interface PortWaiterDeps {
   readonly engine: Pick<Engine, 'inspect'>;
@@ -103,6 +106,11 @@ export class PortWaiter {
     else if (!wait.isPolling) void this.#poll(container, wait);
   }
 
+  /** Checks whether a container waits for the ports of its routes. */
+  isHolding(containerId: ContainerId): boolean {
+    return (this.#waits.get(containerId)?.ports.length ?? 0) > 0;
+  }
+
   /** Changes the report of a container that is ready apart from its ports. */
   report(state: ContainerState): ContainerState {
     const wait = this.#waits.get(state.id);
@@ -112,8 +120,7 @@ export class PortWaiter {
     return {
       ...state,
       ready: false,
-      health: 'starting',
-      ...(reason && { reason }),
+      ...(reason && { health: 'starting', reason }),
       ...(wait.isOverdue && { isOverdue: true }),
     };
   }
@@ -132,7 +139,7 @@ export class PortWaiter {
     const known = this.#listings.get(id);
     if (known !== undefined && clock.monotonicMs() - known.atMs < LISTING_TTL_MS) return known.ports;
     const ports = this.#limiter.run(async () => {
-      const { pid } = (await this.#inspect(run)) ?? {};
+      const { pid } = (await this.inspect(run)) ?? {};
       return pid === undefined ? undefined : prober.listeningPorts(pid);
     });
     this.#listings.set(id, { atMs: clock.monotonicMs(), ports });
@@ -164,7 +171,7 @@ export class PortWaiter {
         break;
       }
       if (inspected?.container === undefined || inspected.runMs !== run.issuedAtMs)
-        inspected = { runMs: run.issuedAtMs, container: await this.#inspect(run) };
+        inspected = { runMs: run.issuedAtMs, container: await this.inspect(run) };
       const address = inspected.container && probeAddressOf(container.identity.spec, inspected.container);
       if (address !== undefined && (await prober.accepts(address, port, signal))) {
         wait.open.add(port);
@@ -176,7 +183,7 @@ export class PortWaiter {
         const listening = await this.listeningPorts(container);
         if (isCurrent()) this.#onClosed(container, wait, port, listening);
       }
-      await pause(clock, isEarly ? EARLY.everyMs : LATER_EVERY_MS, signal);
+      await pause(clock, pollDelayMs(clock.monotonicMs() - wait.sinceMs), signal);
     }
     wait.isPolling = false;
   }
@@ -214,7 +221,8 @@ export class PortWaiter {
     });
   }
 
-  #inspect({ engineId }: Running): Promise<EngineContainer | undefined> {
+  /** Returns a run's container as Docker has it, or undefined if Docker does not answer. */
+  inspect({ engineId }: Running): Promise<EngineContainer | undefined> {
     const { signal } = this.#stopped;
     return this.#deps.engine.inspect(engineId, signal).catch((error: unknown) => {
       if (error instanceof ShoalError || signal.aborted) return undefined;

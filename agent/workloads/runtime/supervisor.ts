@@ -113,7 +113,8 @@ export class Supervisor {
     const effects = step(entry.container, event, this.#context());
     const { lifecycle } = entry.container;
     // Agent health checks do not reflect the engine's state, so they do not make a list in flight outdated.
-    const isOfCheck = ['tick', 'checked', 'check-output'].includes(event.type) && lifecycle.phase === before.phase;
+    const isOfCheck =
+      ['tick', 'checked', 'check-output', 'port-wait'].includes(event.type) && lifecycle.phase === before.phase;
     if (!isOfCheck) entry.touchedAt = this.#changes + 1;
     // Clients wait for the start of a job to stream its output, and Compose services for the start of their dependencies.
     const isStartAwaited =

@@ -26,6 +26,8 @@ export const OldContainer = Type.Object(
   {
     id: DockerName,
     name: DockerName,
+    /** The app that replaces it, if any. */
+    app: Type.Optional(AppName),
     isRunning: Type.Boolean(),
     restartPolicy: Type.String({ pattern: '^(no|always|unless-stopped|on-failure(:\\d{1,9})?)$' }),
     stopGraceMs: Type.Integer({ minimum: 0, maximum: 600_000 }),
@@ -52,6 +54,10 @@ export const OldContainer = Type.Object(
   closed,
 );
 export type OldContainer = Type.Static<typeof OldContainer>;
+
+/** A TCP port on which a container of an app listens. */
+export const AppPort = Type.Object({ app: AppName, port: Type.Integer({ minimum: 0, maximum: 65_535 }) });
+export type AppPort = Type.Static<typeof AppPort>;
 
 const settings = Type.Record(Type.String({ maxLength: 256 }), Type.String({ maxLength: 4_096 }), {
   maxProperties: ITEMS_MAX,

@@ -125,7 +125,7 @@ export const ContainerState = Type.Object(
       Type.Literal('healthy'),
       Type.Literal('unhealthy'),
     ]),
-    /** True if the container is healthy or, without a health check, has been running for one second. During a deploy, the ports of its routes must also be open. */
+    /** True if the container is healthy or, without a health check, has run for one second and has a published TCP port open, if it has any. During a deploy, the ports of its routes must also be open. */
     ready: Type.Boolean(),
     /** The roles whose checks it passes. */
     roles: Type.Optional(HeldRoles),

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { AwaitedPorts } from '../traffic/route-health.ts';
+import { AwaitedPorts, RoutedPorts } from '../traffic/route-health.ts';
 import { Canary, CanaryTraffic, RolloutPolicy, RolloutView } from '../workloads/rollout.ts';
 import { RunId } from '../workloads/run.ts';
 import {
@@ -236,6 +236,7 @@ export const AppOperationRecord = Type.Object({
   /** The number of containers that it removes, relative to the desired state when it was accepted. Absent means 0. */
   toRemove: Type.Optional(Type.Integer({ minimum: 0 })),
   awaitedPorts: Type.Optional(AwaitedPorts),
+  routedPorts: Type.Optional(RoutedPorts),
   /** The deploy of a stack that it is part of. */
   stackOperationId: Type.Optional(OperationIdSchema),
   /** The host that the stack's plan chose, because of the app's peers or ties. It is asked first. */

@@ -10,6 +10,9 @@ export const healthLimits = {
   listeningPorts: 256,
 } as const;
 
+/** The ports to which an app's routes will send TCP connections once the deploy of its stack has changed them. */
+export const RoutedPorts = Type.Array(Port, { maxItems: 128 });
+
 export const AwaitedPorts = Type.Array(Port, {
   maxItems: 128,
   description:

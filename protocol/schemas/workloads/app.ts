@@ -18,7 +18,7 @@ import { AlertThresholds } from '../health/alert.ts';
 import { Platforms, ResolvedImageName } from '../images/image.ts';
 import { metricsEndpointChange, storedMetricsEndpoint } from '../inspection/metrics-endpoint.ts';
 import { AutoscalePolicy } from '../stacks/autoscale.ts';
-import { AwaitedPorts } from '../traffic/route-health.ts';
+import { AwaitedPorts, RoutedPorts } from '../traffic/route-health.ts';
 import { CronChange, CronPolicy } from './cron.ts';
 import { Canary, CanaryTraffic, Probation, Rollout, RolloutPolicy } from './rollout.ts';
 import { extraImages, extraPlatforms, VersionSpec } from './version.ts';
@@ -314,6 +314,7 @@ export const appCommands = [
     cluster: Name,
     ...resolved,
     startsRun,
+    routedPorts: Type.Optional(RoutedPorts),
     stackOperationId: Probation.properties.stackOperationId,
     plannedHostId: Type.Optional(HostIdSchema),
   }),

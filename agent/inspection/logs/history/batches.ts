@@ -29,6 +29,8 @@ const Header = Type.Object({
       to: Type.String(),
       count: Type.Optional(Type.Integer()),
       isExact: Type.Boolean(),
+      /** Present if the container was removed while no agent was reading its log. */
+      isRemoved: Type.Optional(Type.Boolean()),
     }),
   ),
   /** Absent in the checkpoint that starts a file. */

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { timestampKey } from '../../../../protocol/inspection/log-position.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { LastOutput } from '../../../../protocol/schemas/inspection/logs.ts';
 import { MAIN, selectContainer } from '../../../../protocol/workloads/extra-containers.ts';
@@ -26,6 +27,7 @@ const FAST_BYTES = 1024 ** 2;
 const FINISH_TIMEOUT_MS = 3_000;
 /** How many last lines are kept of a container that is over its rate. */
 const FINISH_LINES = 1_000;
+const WRITING_PHASES: readonly ContainerState['phase'][] = ['starting', 'running', 'paused', 'stopping'];
 
 /** How the log of one container is being read. */
 interface Reading {
@@ -102,6 +104,23 @@ export class HistoryCollector {
     }
     await this.#recordRemoval(container).catch((error: unknown) => this.#skip(container, error));
     if (timeout.signal.aborted) log.warn({ container: container.id }, 'timed out saving the last lines of a container');
+  }
+
+  /** Records that the last lines of a replica are lost, because it was removed while the agent was down. */
+  async recordLoss(replica: ContainerState): Promise<void> {
+    const { writer } = this.#deps;
+    for (const container of loggingContainersOf([replica])) {
+      // The log of a container that had ended is complete.
+      if (!WRITING_PHASES.includes(container.phase)) continue;
+      try {
+        const { stdout, stderr } = await writer.positions(container, 'output');
+        const from = later(stdout, stderr) || timestampKey(replica.createdAt);
+        writer.addGap(container, 'output', { from, to: writer.now(), isExact: false, isRemoved: true });
+        await this.#recordRemoval(container);
+      } catch (error) {
+        this.#skip(container, error);
+      }
+    }
   }
 
   async #recordRemoval(container: LoggingContainer): Promise<void> {

@@ -169,8 +169,9 @@ export class HistorySearch {
   }
 }
 
-function describeGap({ from, to, count, isExact }: NonNullable<Origin['gap']>): Message {
+function describeGap({ from, to, count, isExact, isRemoved }: NonNullable<Origin['gap']>): Message {
   const times = { from: `${from.slice(0, 23)}Z`, to: `${to.slice(0, 23)}Z` };
+  if (isRemoved) return msg('logs.gap-removed', times);
   if (count === undefined) return msg('logs.gap-rotated', times);
   return isExact ? msg('logs.gap-dropped', { ...times, count }) : msg('logs.gap-too-fast', { ...times, count });
 }

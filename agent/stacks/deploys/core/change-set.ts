@@ -3,6 +3,7 @@ import type { Command, CommandOf } from '../../../../protocol/schemas/commands.t
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
+import { tcpPortsOf } from '../../../../protocol/traffic/route-ports.ts';
 import type { ForkChanges } from './fork-changes.ts';
 import type { ImagePin } from './image-pins.ts';
 import type { Change, Fields } from './overrides/fields.ts';
@@ -120,3 +121,9 @@ export const declaredDocumentOf = ({
   ...document,
   apps: document.apps.map((app) => declared.find(({ name }) => name === app.name) ?? app),
 });
+
+/** Returns the TCP ports that a new app publishes, on its host or through routes. */
+export const publishedPortsOf = ({ document, apps }: ChangeSet, name: string): number[] => [
+  ...document.apps.flatMap((app) => (app.name === name ? tcpPortsOf(app.spec) : [])),
+  ...(apps.find((app) => app.name === name)?.deploy.routedPorts ?? []),
+];

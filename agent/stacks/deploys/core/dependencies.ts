@@ -40,12 +40,14 @@ export const isAwaited = (apps: readonly StackApp[], name: string, condition: De
 
 /**
  * Checks a dependency against the progress of its app. A new app counts as started as soon as a container runs.
- * In an update, one without a health check must be ready, a second later, because the name may lead to the old one until then.
+ * One without a health check must be ready if it publishes TCP ports, and also in an update, because the name may lead to the
+ * old container until then.
  */
 export function isMet(
   { condition }: Dependency,
   step: AppProgress | undefined,
   containers: readonly ContainerState[],
+  hasPublishedPorts: boolean,
 ): boolean {
   if (step?.state === 'done') return true;
   if (condition !== 'started' || step?.state !== 'running') return false;
@@ -53,9 +55,13 @@ export function isMet(
     (c) =>
       step.operationIds.some((id) => id === c.operationId) &&
       c.phase === 'running' &&
-      (step.change === 'create' || c.ready || c.health !== 'none'),
+      (c.ready || hasHealthCheck(c) || (step.change === 'create' && !hasPublishedPorts)),
   );
 }
+
+/** The wait for the ports of routes also shows as `starting`. */
+const hasHealthCheck = ({ health, reason }: ContainerState): boolean =>
+  health !== 'none' && reason?.code !== 'port-closed';
 
 /** Checks that an app has a ready replica, or needs none: it is a job, has finished, or is scaled to 0. */
 export const isServing = (

@@ -5,7 +5,7 @@ import type { AppChange } from '../../../../protocol/schemas/stacks/stack-operat
 import type { StackReview } from '../../../../protocol/schemas/stacks/stack-review.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
-import { awaitedPortsField, portsToAwait } from '../../../traffic/ingress/core/awaited-ports.ts';
+import { awaitedPortsField, portsToAwait, tcpTargetsOf } from '../../../traffic/ingress/core/awaited-ports.ts';
 import { liveRoutes } from '../../../traffic/ingress/core/live-routes.ts';
 import { routeIdOf } from '../../../traffic/ingress/core/route-decisions.ts';
 import type { AppChanges, Baseline, ChangeSet, PinnedApp, PinnedDocument, RouteChoices } from './change-set.ts';
@@ -195,7 +195,9 @@ const changedRoutesOf = ({ routes }: Parts, app: string): RouteChoices[] =>
  * Makes the deploy of an app wait for the ports of the routes that it will have, because they are changed only afterwards. Its
  * undo waits for none: the routes are still the new ones then.
  */
-function withAwaitedPorts({ before, view }: Draft, definition: PinnedApp, changes: AppChanges): AppChanges {
+function withAwaitedPorts(draft: Draft, definition: PinnedApp, planned: AppChanges): AppChanges {
+  const { before, view } = draft;
+  const changes = withRoutedPorts(draft, planned);
   const { stack, app } = changes.deploy;
   const namedIds = (definition.routes ?? []).map((route) => routeIdOf(view, { stack, app }, route));
   const ports = portsToAwait(liveRoutes(view, stack, app), namedIds);
@@ -205,6 +207,19 @@ function withAwaitedPorts({ before, view }: Draft, definition: PinnedApp, change
     ...changes,
     deploy: { ...changes.deploy, ...field },
     undo: changes.undo.map((command) => (command.kind === 'app.deploy' ? { ...command, awaitedPorts: [] } : command)),
+  };
+}
+
+/** Names the ports that routes will publish for an app, and in its undo those that they have published so far. */
+function withRoutedPorts({ before, view }: Draft, changes: AppChanges): AppChanges {
+  const { stack, app } = changes.deploy;
+  const routedPorts = tcpTargetsOf(liveRoutes(view, stack, app));
+  const old = tcpTargetsOf(liveRoutes(before, stack, app));
+  if (routedPorts.join() === old.join()) return changes;
+  return {
+    ...changes,
+    deploy: { ...changes.deploy, routedPorts },
+    undo: changes.undo.map((command) => (command.kind === 'app.deploy' ? { ...command, routedPorts: old } : command)),
   };
 }
 

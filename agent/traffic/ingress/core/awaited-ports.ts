@@ -1,10 +1,14 @@
+import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
-import { isAwaitedRoute } from '../../../../protocol/traffic/route-ports.ts';
+import { isAwaitedRoute, usesTcpPort } from '../../../../protocol/traffic/route-ports.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { liveRoutes } from './live-routes.ts';
+
+const ROUTED_PORTS_MAX = 128;
+const WARNINGS_MAX = 4;
 
 /** Returns the ports that a deploy waits for, sorted. `namedIds` are the routes that the deploy itself names. */
 export function portsToAwait(routes: readonly RouteRecord[], namedIds: readonly string[] = []): number[] {
@@ -51,4 +55,30 @@ export function awaitedPortsOf(
   if (!isDeploy && record?.sleep?.ports !== undefined) return record.sleep.ports;
   if (!isDeploy || operation.version !== version || operation.runId !== undefined) return [];
   return operation.awaitedPorts ?? portsToAwait(liveRoutes(view, stack, app));
+}
+
+/** Returns the ports to which routes send TCP connections, sorted. Replicas without a route's role need not listen. */
+export function tcpTargetsOf(routes: readonly RouteRecord[]): number[] {
+  const ports = routes.flatMap((route) => (usesTcpPort(route) && !route.role ? route.targetPort : []));
+  return [...new Set(ports)].sort((a, b) => a - b).slice(0, ROUTED_PORTS_MAX);
+}
+
+/** Returns the ports that routes publish for a container. The deploy of a stack changes the routes last, so it names the new ports itself. */
+export function routedPortsOf(
+  view: CatalogView,
+  { stack, app, cluster, version }: Pick<ContainerState, 'stack' | 'app' | 'cluster' | 'version'>,
+): readonly number[] {
+  const deployment = readApp(view, stack, app)?.deployments.find((each) => each.cluster === cluster);
+  const operation = deployment && runningOperation(view, deployment);
+  const planned = operation?.version === version ? operation.routedPorts : undefined;
+  return planned ?? tcpTargetsOf(liveRoutes(view, stack, app));
+}
+
+/** Warns of the apps that count as ready although the ports that they publish on their hosts are closed. A route has its own warning. */
+export function closedPortWarnings(containers: readonly ContainerState[]): Message[] {
+  const warnings = new Map<string, Message>();
+  for (const { app, ready, reason, ports } of containers)
+    if (ready && reason?.code === 'port-closed' && ports.some(({ protocol }) => protocol === 'tcp'))
+      warnings.set(app, msg('health.app-ports-closed', { app, reason: fromDetail(reason) }));
+  return [...warnings.values()].slice(0, WARNINGS_MAX);
 }

@@ -91,8 +91,7 @@ export function rolloutWarnings(
   reports: readonly HostReport[],
   nowMs: number,
 ): Message[] {
-  const { state, kind, finishedAt = '' } = operation;
-  if (state !== 'succeeded' || !ROLLOUTS.includes(kind) || nowMs - Date.parse(finishedAt) > WARNS_FOR_MS) return [];
+  if (!isRecentRollout(operation, nowMs)) return [];
   const all = reports.flatMap(({ host, problem }) =>
     problem === undefined ? [] : msg('health.proxy-out-of-date', { host, reason: fromDetail(problem) }),
   );
@@ -105,3 +104,7 @@ export function rolloutWarnings(
   const count = all.length - HOSTS_NAMED_MAX;
   return count > 0 ? [...all.slice(0, HOSTS_NAMED_MAX), msg('health.more-proxies-out-of-date', { count })] : all;
 }
+
+/** Checks whether an operation has replaced containers so recently that the state of today says something about it. */
+export const isRecentRollout = ({ state, kind, finishedAt = '' }: OperationRecord, nowMs: number): boolean =>
+  state === 'succeeded' && ROLLOUTS.includes(kind) && !(nowMs - Date.parse(finishedAt) > WARNS_FOR_MS);

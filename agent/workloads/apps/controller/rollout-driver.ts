@@ -183,8 +183,9 @@ export class RolloutDriver {
   }
 }
 
-function isAwaitingHealth({ hostStatus, restarts, phase, health, reason }: PlacedContainer): boolean {
+function isAwaitingHealth({ hostStatus, restarts, phase, health, ready, reason }: PlacedContainer): boolean {
   if (hostStatus !== 'alive' || restarts > 0) return false;
+  if (reason?.code === 'port-closed' && !ready) return true;
   return (
     phase === 'creating' || phase === 'starting' || health === 'starting' || reason?.code === 'container-unhealthy'
   );

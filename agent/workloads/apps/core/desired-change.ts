@@ -14,6 +14,7 @@ export type RolloutOptions = Pick<
   | 'hold'
   | 'ifRunning'
   | 'awaitedPorts'
+  | 'routedPorts'
   | 'version'
   | 'stackOperationId'
   | 'plannedHostId'

@@ -13,7 +13,7 @@ export function operationForChange(
   isRollout: boolean,
   context: DecideContext,
 ): AppOperationRecord {
-  const { awaitedPorts, stackOperationId, plannedHostId } = change.options ?? {};
+  const { awaitedPorts, routedPorts, stackOperationId, plannedHostId } = change.options ?? {};
   const requested = {
     id: newId<OperationId>('operation', context.nowMs, context.rng),
     kind: operationKindOf(change, isRollout),
@@ -23,6 +23,7 @@ export function operationForChange(
     ...(isRollout ? {} : createdBy(change, running)),
     ...reductionOf(current, change.target),
     ...(awaitedPorts && { awaitedPorts }),
+    ...(routedPorts && { routedPorts }),
     ...(stackOperationId && { stackOperationId }),
     ...(plannedHostId && { plannedHostId }),
     ...rolloutOptionsOf(change.options),

@@ -92,6 +92,13 @@ export type Lifecycle =
   | { readonly phase: 'removing'; readonly call: Call; readonly engineId: string | undefined; readonly why: string }
   | { readonly phase: 'removed' };
 
+/** The wait for a published port to accept connections. The container is not ready before it is over. */
+export interface PortWait {
+  readonly isOver: boolean;
+  /** Says that the ports are closed. It is a warning if the wait is over. */
+  readonly detail?: Message;
+}
+
 export interface Running {
   readonly phase: 'running';
   readonly engineId: string;
@@ -106,6 +113,8 @@ export interface Running {
   readonly startupEndMs?: number | undefined;
   /** Set if the container was left running at its health deadline. */
   readonly isOverdue?: boolean;
+  /** Set if the run has no health check and publishes TCP ports. */
+  readonly portWait?: PortWait;
   /** The result of the last health check in this run. */
   readonly lastCheck?: Message;
   /** When a user or Docker last sent the container a signal. An exit that follows is not a crash. */
@@ -227,7 +236,7 @@ export function deadlineOf({ lifecycle }: ManagedContainer): number | undefined 
     case 'failed':
       return lifecycle.untilMs;
     case 'running':
-      if (lifecycle.isPaused === true) return undefined;
+      if (lifecycle.isPaused === true || lifecycle.portWait?.isOver === false) return undefined;
       if (lifecycle.check !== undefined) return lifecycle.check.dueMs;
       return lifecycle.health === 'none' && !lifecycle.isReady
         ? lifecycle.startedAtMs + SETTLE_MS

@@ -1,6 +1,6 @@
 import type { Message } from '../../../../protocol/messages/message.ts';
 import type { PullProgress } from '../../../../protocol/schemas/foundation/host.ts';
-import type { Call, Health, Reason } from './container.ts';
+import type { Call, Health, PortWait, Reason } from './container.ts';
 
 /** The state of a container as observed in a container list from the engine. */
 export interface ObservedState {
@@ -50,6 +50,8 @@ export type ContainerEvent =
     }
   /** The result of the last failed health check that Docker ran. */
   | { readonly type: 'check-output'; readonly runMs: number; readonly detail: Message }
+  /** The wait of the current run for its published ports has begun or changed. */
+  | { readonly type: 'port-wait'; readonly wait: PortWait }
   /** The engine rejected the call. */
   | { readonly type: 'refused'; readonly call: Call; readonly code: string; readonly detail: Message }
   /** The engine went away or timed out, so the outcome of the call is unknown. */

@@ -68,7 +68,9 @@ export function recover(
 
   const ranMs = ctx.nowMs - seen.startedAtMs;
   if (c.checkedBy === 'agent') return { container: recoverAgentChecked(c, seen, ctx), effects: [] };
-  const isReady = seen.health === 'healthy' || (seen.health === 'none' && ranMs >= SETTLE_MS);
+  // One that was not ready may still be waiting for a published port. Otherwise its first tick makes it ready.
+  const hasSettled = ranMs >= SETTLE_MS && last.ready !== false;
+  const isReady = seen.health === 'healthy' || (seen.health === 'none' && hasSettled);
   c.hasBeenReady ||= isReady;
   c.lifecycle = {
     phase: 'running',

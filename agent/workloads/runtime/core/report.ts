@@ -84,12 +84,13 @@ function visiblePhase(lifecycle: Lifecycle): ContainerState['phase'] {
 }
 
 type Status = Pick<Reason, 'detail'> & {
-  readonly code: Reason['code'] | 'health-pending' | 'host-shut-down' | 'displaced';
+  readonly code: Reason['code'] | 'health-pending' | 'port-closed' | 'host-shut-down' | 'displaced';
 };
 
 const isLeftUnhealthy = (c: ManagedContainer): boolean => c.hasBeenReady && !restartsWhenUnhealthy(c);
 
 function healthReason(c: ManagedContainer, running: Running): Status | undefined {
+  if (running.portWait?.detail !== undefined) return { code: 'port-closed', detail: running.portWait.detail };
   if (running.health === 'unhealthy') {
     const text = isLeftUnhealthy(c) ? msg('runtime.became-unhealthy') : msg('runtime.not-healthy-yet');
     return { code: 'container-unhealthy', detail: withLastCheck(running, text) };

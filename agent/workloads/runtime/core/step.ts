@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { assertNever, type Context } from '../../../foundation/lib/core/context.ts';
 import { onCallResult, onStarted } from './call-results.ts';
-import { type ManagedContainer, NO_CALL } from './container.ts';
+import { type ManagedContainer, NO_CALL, type PortWait } from './container.ts';
 import { onDisplace } from './displacement.ts';
 import { onExit, onOom } from './exits.ts';
 import { onChecked, onHealth, onStartupEnd, toChecking } from './health.ts';
@@ -56,6 +56,8 @@ export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): 
       if (c.lifecycle.phase === 'running' && c.lifecycle.issuedAtMs === event.runMs)
         c.lifecycle = { ...c.lifecycle, lastCheck: event.detail };
       return [];
+    case 'port-wait':
+      return onPortWait(c, event.wait);
     case 'checked':
       return onChecked(c, event, ctx);
     case 'engine-destroy':
@@ -97,11 +99,19 @@ function onTick(c: ManagedContainer, ctx: Context): Effect[] {
     case 'running':
       if (lifecycle.check !== undefined) return toChecking(c, lifecycle);
       if (lifecycle.startupEndMs !== undefined) return onStartupEnd(c, lifecycle, ctx);
-      if (lifecycle.health === 'none') toReady(c, lifecycle);
+      if (lifecycle.health === 'none' && lifecycle.portWait?.isOver !== false) toReady(c, lifecycle);
       return [];
     default:
       return [];
   }
+}
+
+/** Holds back a run until its wait for a port is over. The next tick then makes it ready. */
+function onPortWait(c: ManagedContainer, portWait: PortWait): Effect[] {
+  const { lifecycle } = c;
+  if (lifecycle.phase === 'running')
+    c.lifecycle = { ...lifecycle, portWait, isReady: lifecycle.isReady && portWait.isOver };
+  return [];
 }
 
 /** Handles an exit. If Shoal stopped the container, only the exit code is recorded: the stop call's result changes the phase. */

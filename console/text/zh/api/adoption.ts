@@ -16,6 +16,9 @@ export const adoption = {
   'adoption.proxy-adopted': '旧容器需要代理 {proxy}，而它已被堆栈“{stack}”取代。请先运行：shoal adopt --undo {stack}',
   'adoption.given-back': '{project} 的旧容器已在 {host} 上重新运行。',
   'adoption.not-started': '{names} 已不存在。请用原来的管理工具启动。',
+  'adoption.waiting-for-port': '正在等待 {app} 的端口 {port}，旧容器曾开放该端口',
+  'adoption.port-closed':
+    '{app} 的旧容器曾开放端口 {port}，但新容器未在 {duration} 内开放它。{listening}。如需等待更久，请运行：shoal adopt {project} --healthy-deadline 15m',
   'adoption.downtime': '停机 {duration}',
   'adoption.kept':
     '堆栈“{stack}”还有旧容器。可用“shoal adopt --undo {stack}”启动它们，或用“shoal adopt --remove-old {stack}”删除它们。',

@@ -6,6 +6,9 @@ export const health: Record<keyof typeof english, string> = {
   'health.port-changed':
     '此次部署更改了端口，而端口 {port} 已持续 {seconds} 秒未开放。{listening}。请让应用与其路由使用同一端口',
   'health.port-closed': '{app} 的路由 {route} 指向端口 {port}，该端口尚未接受连接。{listening}',
+  'health.waiting-for-published': '正在等待任一已发布端口接受连接：{ports}。{listening}',
+  'health.published-closed': '已发布的端口均未接受连接：{ports}。{listening}',
+  'health.app-ports-closed': '{app} 正在运行，但可能无法正常工作。{reason}',
   'health.listens-on': '容器监听的端口：{ports}',
   'health.listens-on-loopback': '容器监听端口 {ports}，但只监听 127.0.0.1。请让它监听 0.0.0.0',
   'health.listens-on-nothing': '容器没有监听任何端口',

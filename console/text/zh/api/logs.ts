@@ -16,6 +16,7 @@ export const logs: Record<keyof typeof english, string> = {
   'logs.history-overtaken': '为了不超过上限，{host} 在搜索期间删除了始于 {at} 的日志文件。',
   'logs.history-failing': '{host} 无法写入日志历史，最近的日志行可能缺失。请检查其磁盘：{reason}',
   'logs.gap-rotated': '{from} 至 {to} 之间的日志行可能缺失，因为 Docker 在 agent 读取之前已将其删除。',
+  'logs.gap-removed': '{from} 至 {to} 之间的日志行可能缺失，因为容器在 agent 停止期间被删除。',
   'logs.gap-too-fast': '{from} 至 {to} 之间约有 {count} 行日志未保留，因为容器写入过快。',
   'logs.gap-dropped': '{from} 至 {to} 之间有 {count} 行日志未保留，因为容器写入过快或磁盘故障。',
   'logs.history-with-previous': '`history` 和 `previous` 只能选择其一。日志历史已包含已移除的容器。',

@@ -22,7 +22,7 @@ export const steps: Record<keyof typeof english, string> = {
   'steps.check-repository': '读取并校验数据',
   'steps.wait-for-replicas': '等待其他副本恢复健康',
   'steps.wait-for-drills': '等待其他演练',
-  'steps.measure-downtime': '计算停机时间',
+  'steps.measure-downtime': '等待端口开放并计算停机时间',
   'steps.prove-backup': '将备份恢复为 {name}',
   'steps.remove-copy': '移除副本 {name}',
   'steps.check-key': '检查所有成员是否都有该密钥',

@@ -77,9 +77,10 @@ describe('a host agent on a real engine', () => {
   });
 
   const forEver = { command: ['sleep', '1000'], stopGraceMs: 1_000 };
+  const server = { ...forEver, command: ['serve'], ports: [{ container: 80 }] };
 
   it('runs three containers with a published port each, and reserves their memory', async () => {
-    const ids = await world.run({ ...forEver, ports: [{ container: 80 }] }, 3);
+    const ids = await world.run(server, 3);
     await world.until('all are ready', () => world.areReady(ids));
     const containers = await world.engine.list(neverAborted);
     expect(containers.map(({ name, state }) => `${name.replace(/-\w+$/, '')} ${state}`).sort()).toEqual([
@@ -118,7 +119,7 @@ describe('a host agent on a real engine', () => {
   });
 
   it('recovers the containers of the previous agent, and keeps stopped ones stopped', async () => {
-    const [runs, stopped] = await world.run({ ...forEver, ports: [{ container: 80 }] }, 2);
+    const [runs, stopped] = await world.run(server, 2);
     if (runs === undefined || stopped === undefined) throw new Error('no containers');
     await world.until('both are ready', () => world.areReady([runs, stopped]));
     await world.agent.power(stopped, 'stop');

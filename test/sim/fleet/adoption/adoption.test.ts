@@ -25,6 +25,28 @@ describe('an adoption', () => {
   );
 
   it(
+    'waits for each published port that was open, counts that as downtime, and is undone if one stays closed',
+    scenario(async (project, mesh) => {
+      const listen = (...ports: number[]) => Object.assign(mesh.prober, { listening: { ports, loopbackPorts: [] } });
+      const begin = async () => {
+        listen(5432, 9187, 41_234);
+        const id = await project.begin('ports: ["5432:5432", "9187:9187", "7000:7000"]');
+        await mesh.until('the stop', () => !project.writers().includes(project.container.name));
+        listen(9187);
+        return id;
+      };
+      const { problem } = await mesh.finished(1, await begin());
+      expect(problem?.detail).toContain('had port 5432 open, but the new one did not open it within 20s');
+      await project.expectGivenBack();
+      const id = await begin();
+      await mesh.advance(15_000);
+      listen(5432, 9187);
+      expect((await mesh.finished(1, id)).state).toBe('succeeded');
+      expect(project.adoption()?.downtimeMs).toBeGreaterThanOrEqual(15_000);
+    }),
+  );
+
+  it(
     'does not wait for the interval of a health check, and still needs it to pass',
     scenario(async (project, mesh) => {
       const checkOf = (command: string) => `healthcheck: { test: [CMD, "${command}"], interval: 15s }`;

@@ -108,6 +108,23 @@ it('lines are kept exactly once across a crash and a stop of the agent, and a fo
   });
 });
 
+it('says once that lines may be missing if a container was removed while the agent was down', async () => {
+  await withWriter(async (mesh, write) => {
+    const engineId = mesh.host(1).platform.containers({ host: 'h2' })[0]?.engineId ?? '';
+    write(['kept']);
+    await mesh.advance(15_000);
+    mesh.kill(2);
+    write(['lost']);
+    await mesh.settle(mesh.host(2).engine.remove(engineId, new AbortController().signal));
+    for (const round of [1, 2]) {
+      await mesh.restart(2);
+      await mesh.advance(15_000);
+      expect(await search(mesh)).toEqual(['kept', 'h2 logs.gap-removed']);
+      if (round === 1) mesh.kill(2);
+    }
+  });
+});
+
 it('a container that exits at once is in the history', async () => {
   await onMesh(three, async (mesh) => {
     await mesh.finished(1, await begin(mesh, 1, saying('echo no database; exit 1')));

@@ -60,6 +60,16 @@ describe('a deploy that has stopped the old replica', () => {
     await mesh.advance(1_000);
     mesh.prober.listening = { ports, loopbackPorts: [] };
     const id = await begin(mesh, 1, await stack.commandOf({ web: to }));
+    const oldIds = mesh
+      .host(1)
+      .services.view.containers()
+      .map((container) => container.id);
+    // All containers share the prober, and the old version listens on its port again after a rollback.
+    mesh.clock.every(500, () => {
+      const containers = mesh.host(1).services.view.containers();
+      if (containers.some((each) => each.version === 1 && !oldIds.includes(each.id)))
+        mesh.prober.listening = { ports: [8_000], loopbackPorts: [] };
+    });
     return () => mesh.host(1).platform.operation(id);
   }
 
@@ -127,7 +137,10 @@ it(
     const warning = async () =>
       (await mesh.settle(mesh.host(1).platform.ingress.withPortWarnings(stack.routes())))[0]?.portWarning?.detail;
     mesh.prober.listening = { ports: [], loopbackPorts: [] };
-    await stack.up({ web: 'ports: ["8080:80"]' }, { healthyDeadlineMs: 30_000 });
+    await stack.up(
+      { web: 'ports: ["8080:80"], healthcheck: { test: [CMD, "true"], interval: 1s }' },
+      { healthyDeadlineMs: 30_000 },
+    );
     expect(await warning()).toBeUndefined();
     await mesh.advance(30_000);
     expect(await warning()).toContain('does not listen on any port');

@@ -100,8 +100,9 @@ describe('a deploy', () => {
   );
 
   it(
-    'is the only operation that a wrong route holds up',
+    'is the only operation that one wrong route of a working app holds up',
     withApp(async (mesh) => {
+      await add(mesh, 'www.test:80');
       await add(mesh, 'shop.test:8080');
       await deployed(mesh, 1, scaleOf('web', 3));
       await deployed(mesh, 1, { kind: 'app.restart', stack: 'team', app: 'web', cluster: 'default' });

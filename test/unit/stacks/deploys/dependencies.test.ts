@@ -11,5 +11,6 @@ it.each([
 ] as const)('%s: a container that runs but is not ready counts as %s: %s', (change, condition, expected) => {
   const step: AppProgress = { name: 'db', change, state: 'running', attempts: 1, operationIds: ['op' as OperationId] };
   const container = { operationId: 'op', phase: 'running', ready: false, health: 'none' } as ContainerState;
-  expect(isMet({ app: 'db', condition }, step, [container])).toBe(expected);
+  expect(isMet({ app: 'db', condition }, step, [container], false)).toBe(expected);
+  expect(isMet({ app: 'db', condition }, step, [container], true)).toBe(false);
 });

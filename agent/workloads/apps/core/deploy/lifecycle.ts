@@ -32,8 +32,9 @@ export function firstStarts({
   containers,
 }: Pick<Observed, 'deployment' | 'version'> & { readonly containers: readonly Reported[] }): Reported[] {
   if (version?.spec.compose !== true || !isFirstDeploy(deployment)) return [];
+  const isStarting = (c: Reported) => !c.ready && (c.health !== 'none' || c.reason?.code === 'port-closed');
   return containers.filter(
-    (c) => c.version === version.number && isReachable(c) && c.phase === 'running' && !c.ready && c.health !== 'none',
+    (c) => c.version === version.number && isReachable(c) && c.phase === 'running' && isStarting(c),
   );
 }
 

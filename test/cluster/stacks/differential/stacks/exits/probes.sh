@@ -2,7 +2,7 @@ exit_later() { after up; exit "$1"; }
 
 finishes() { exit 0; }
 fails() { [ $run -gt 1 ] || exit_later 1; }
-server() { [ $run -gt 1 ] || exit_later 0; }
+server() { serve; [ $run -gt 1 ] || exit_later 0; }
 never() { serve; after reached-never; exit 1; }
 recovers() { exit_later $((run == 1)); }
 limited() { exit_later 1; }
