@@ -1,5 +1,6 @@
 import type { AppOperationRecord } from '../schemas/foundation/operation.ts';
 import type { RouteRecord } from '../schemas/traffic/route.ts';
+import type { VersionSpec } from '../schemas/workloads/version.ts';
 
 type PortFacts = Pick<RouteRecord, 'protocol' | 'host' | 'default' | 'path' | 'options' | 'targetPort'> & {
   readonly role?: string | null;
@@ -36,3 +37,8 @@ export const redirectedRoutes = <T extends RouteTarget>(planned: readonly T[], e
     const old = existing.find((each) => each.id === id);
     return old?.targetPort !== targetPort || old.role !== role;
   });
+
+
+/** Returns the container's TCP ports that a spec publishes on its host. */
+export const tcpPortsOf = ({ ports = [] }: Pick<VersionSpec, 'ports'>): number[] =>
+  ports.flatMap(({ container, protocol }) => (protocol === 'udp' ? [] : container));
