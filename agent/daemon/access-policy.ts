@@ -42,6 +42,7 @@ export function accessPolicyOf(
       if (stack !== undefined && !hasStackFilter) return body;
       return hideConfig(body, { mayRead, isMeshGuest: actor.role !== 'member' });
     },
+    present: (body, hasInternals) => platform.stacks.present(body, hasInternals),
     maskFor(actor, resource) {
       const subject = parentOf(resource) ?? resource;
       if (!('stack' in subject && subject.stack && platform.access.may(actor, 'read', subject))) return undefined;

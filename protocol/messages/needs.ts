@@ -17,6 +17,6 @@ export const needs = {
     "The adopted app is on the Docker network {name}, where the team's network rules do not apply. Ask a mesh admin to run this command, or to remove the other containers from that network.",
   'needs.existing': '{what} uses {need}. {reason}',
   'needs.fallback':
-    'After a failure, {what} would return to version {version}, which uses {need}. Wait until its running operation has ended, and then try again. {reason}',
+    'After a failure, {what} would return to its previous version, which uses {need}. Wait until its running operation has ended, and then try again. {reason}',
   'needs.existing-in-bin': '{what} uses {need}. To bring the stack back without it, first run "{command}". {reason}',
 } as const;

@@ -1,15 +1,14 @@
 /** Messages about the release commands of stacks. */
 export const releaseCommands = {
-  'release-commands.runs': 'The release command of "{name}" will run as the job {job}, before the apps are changed.',
-  'release-commands.runs-after':
-    'The release command of "{name}" will run as the job {job}, after {names} and before the other apps.',
+  'release-commands.runs': 'The release command of "{name}" will run before the apps are changed.',
+  'release-commands.runs-after': 'The release command of "{name}" will run after {names} and before the other apps.',
   'release-commands.runs-without':
     'The release command of "{name}" gets no sidecars, init containers or per-host volumes, so it runs without {names}.',
   'release-commands.name-taken':
-    'The release command of "{name}" runs as the job {job}, but another app has that name. Rename or remove that app.',
+    'The release command of "{name}" needs the name {job}, but another app has it. Rename or remove that app.',
   'release-commands.refused': 'The release command of "{name}" cannot run next to its replicas: {reason}',
   'release-commands.timeout-alone': 'The app has no release command.',
-  'release-commands.logs': 'output: shoal job logs {job}',
+  'release-commands.logs': 'output: shoal job logs {app} --deploy {number}',
   'release-commands.failed': 'The release command of "{name}" failed: {reason}',
   'release-commands.unhealthy':
     'It was not started, because {names} did not become healthy. Check with: shoal stack show {stack}',
@@ -18,7 +17,7 @@ export const releaseCommands = {
   'release-commands.timed-out': 'If it needs more time, set releaseCommandTimeout in x-shoal.',
   'release-commands.undeclared':
     'It ran before {names} started. If it needs one of them, add that to depends_on of "{name}".',
-  'release-commands.full-output': 'Read all its output with: shoal job logs {job} {id}',
+  'release-commands.full-output': 'Read all its output with: shoal job logs {app} --deploy {number}',
   'release-commands.restore':
     'To restore the data from before the release command of "{name}", run: shoal restore {stack} --backup {id}',
   'release-commands.would-skip':

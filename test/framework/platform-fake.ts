@@ -303,6 +303,7 @@ export class FakePlatform implements Platform {
     plan: async () => ({ apps: [], seeds: [], notices: [] }),
     idOf: (name) => name,
     knownValues: () => [],
+    present: (body) => body,
     deployCommand: async (stack) => emptyStackDeploy(stack, false),
     source: async () => ({
       files: [],

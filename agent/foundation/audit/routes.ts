@@ -34,6 +34,7 @@ export const auditRoutes = defineRoutes<AuditApi>('audit', (api, { platform, str
     summary: 'Search the audit log',
     description: 'Searches the audit log of all hosts, newest first. Team admins get only the entries of their teams.',
     query: { ...filters, limit: pageQuery.limit, cursor: Type.Optional(Cursor) },
+    config: { showsInternals: true },
     returns: Type.Object({ ...pageOf(AuditEntry).properties, missing: AuditMissingHosts }),
     handle: (request) => readPage(platform, searchOf(request.query), actorOf(request)),
   });

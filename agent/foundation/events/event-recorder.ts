@@ -34,12 +34,16 @@ export interface EventShares {
   hasSurplusEvents(holder: string): boolean;
 }
 
+/** Checks whether a stack or an app is one that users never see. Its deploy or its drill reports what happened. */
+export type IsInternal = (subject: Pick<Event, 'stack' | 'app'>) => boolean;
+
 export interface EventRecorderDeps {
   readonly catalog: Pick<Catalog, 'draft' | 'commit'>;
   readonly clock: Clock;
   readonly log: Log;
   readonly hostId: HostId;
   readonly shares?: () => EventShares;
+  readonly isInternal?: IsInternal;
 }
 
 /** Appends events to the timeline. Callers never wait: events are written in batches and reach other members by gossip. */
@@ -61,7 +65,7 @@ export class EventRecorder {
   }
 
   record(event: NewEvent): void {
-    if (this.#isStopped || !this.#isWithinRate(event)) return;
+    if (this.#isStopped || this.#deps.isInternal?.(event) || !this.#isWithinRate(event)) return;
     this.#add(event);
   }
 

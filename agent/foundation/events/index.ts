@@ -6,8 +6,8 @@ import type { WithExtensions } from '../lib/extensions.ts';
 import type { Log } from '../lib/log.ts';
 import type { EventsApi } from './api.ts';
 import { matchesEvent } from './event-filter.ts';
-import { EventRecorder } from './event-recorder.ts';
-import { eventShares } from './extension-points.ts';
+import { EventRecorder, type IsInternal } from './event-recorder.ts';
+import { eventShares, internalSubjects } from './extension-points.ts';
 import { eventKinds } from './records.ts';
 import { eventRoutes } from './routes.ts';
 
@@ -21,13 +21,16 @@ export interface EventsModuleDeps extends CatalogServices, WithExtensions {
 
 /** Creates the timeline. */
 export function createEventsModule(deps: EventsModuleDeps) {
-  const events = new EventRecorder({ ...deps, shares: () => deps.extensions.one(eventShares) });
+  const isInternal: IsInternal = (subject) => deps.extensions.one(internalSubjects)(subject);
+  const events = new EventRecorder({ ...deps, isInternal, shares: () => deps.extensions.one(eventShares) });
   const api: EventsApi = {
     events: (filter = {}) =>
       eventKinds
         .flatMap((kind) => deps.catalog.list(kind.prefix()))
         .map(({ value }) => value)
         .filter(matchesEvent(filter))
+        // Workers, and writes that go with a change, can still store such an event.
+        .filter((event) => !isInternal(event))
         .sort((a, b) => compareText(a.id, b.id)),
   };
   return { services: { events }, api, stop: () => events.stop() };

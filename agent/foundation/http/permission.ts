@@ -6,6 +6,7 @@ import { namespaceOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ApprovedNeeds } from '../../../protocol/schemas/foundation/common.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
+import { hasInternalName } from '../../../protocol/stacks/internal-names.ts';
 import type { Actor, Resource, ResourceType } from '../catalog/core/permission.ts';
 import { validatorOf } from '../lib/validator-of.ts';
 import { actorOf } from './command.ts';
@@ -34,6 +35,8 @@ export interface AccessPolicy {
    * @param hasStackFilter whether the query names a stack. That does not prove that the body has nothing of other stacks.
    */
   visibleTo(actor: Actor, body: unknown, needed: NeededPermission, hasStackFilter: boolean): unknown;
+  /** Prepares a body for users. Unless `hasInternals` is set, it has no job of a release command, and no temporary stack. */
+  present(body: unknown, hasInternals: boolean): unknown;
   /** Returns what hides the secrets and variables of a resource's stack in a body. Undefined if the actor sees no such stack. */
   maskFor(actor: Actor, resource: Resource): Mask | undefined;
   /** Returns what hides the secrets and variables of a stack in a text. */
@@ -52,6 +55,8 @@ declare module 'fastify' {
     tenant(): Tenant;
     /** Returns a response body or a stream event as the sender may see it. */
     redact(body: unknown): unknown;
+    /** Drops the internal items of a list before it is cut into pages, so that a short page is not spent on them. */
+    listed<T>(items: readonly T[]): readonly T[];
     /** Returns what hides a stack's secrets and variables in free text. Undefined unless a restricted actor asks about one stack. */
     mask(): Mask | undefined;
     /** Returns what hides the secrets and variables of a stack in a text, for every caller. */
@@ -60,6 +65,8 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** Required on every route: the server does not start otherwise. */
     permission?: RoutePermission;
+    /** True if the responses also have internal stacks and jobs, because they must be complete. */
+    showsInternals?: boolean;
     /** A request body for the API reference. */
     example?: unknown;
   }
@@ -89,7 +96,11 @@ export function registerPermissions(app: Api, policy: AccessPolicy): void {
   app.decorateRequest('redact', function (body) {
     const needed = permissionOf(this);
     if (this.actor === undefined || needed === undefined) return body;
-    return policy.visibleTo(this.actor, body, needed, 'stack' in filtersOf(this));
+    const visible = policy.visibleTo(this.actor, body, needed, 'stack' in filtersOf(this));
+    return policy.present(visible, wantsInternals(this));
+  });
+  app.decorateRequest('listed', function <T>(this: FastifyRequest, items: readonly T[]) {
+    return policy.present(items, wantsInternals(this)) as T[];
   });
   app.decorateRequest('mask', function () {
     const needed = permissionOf(this);
@@ -151,6 +162,12 @@ export function permissionOf(request: FastifyRequest): NeededPermission | undefi
 function filtersOf({ query, routeOptions }: FastifyRequest): Record<string, unknown> {
   const { properties = {} } = (routeOptions.schema?.querystring ?? {}) as { properties?: object };
   return Object.fromEntries(Object.entries(Object(query)).filter(([name]) => Object.hasOwn(properties, name)));
+}
+
+/** A request that names an internal stack or job gets it. That is how clients read the output of a release command. */
+function wantsInternals(request: FastifyRequest): boolean {
+  const { stack, app } = { ...filtersOf(request), ...Object(request.params) };
+  return request.routeOptions.config.showsInternals === true || hasInternalName(`${stack} ${app}`);
 }
 
 /** Identifies the resource of a request from its path parameters, or from its query filters. */

@@ -49,7 +49,7 @@ export const operationRoutes = defineRoutes<OperationsPlatform>('operations', (a
         .filter((operation) => request.may('read', resourceOfOperation(operation)))
         .filter((operation) => state === undefined || operation.state === state)
         .filter((operation) => kind === undefined || operation.kind === kind);
-      return pageOfItems(found, ({ id }) => id, request.query, 'descending');
+      return pageOfItems(request.listed(found), ({ id }) => id, request.query, 'descending');
     },
   });
 

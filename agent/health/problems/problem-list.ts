@@ -2,7 +2,7 @@ import { messageOfError } from '../../../protocol/errors.ts';
 import type { Severity } from '../../../protocol/health/problem-kinds.ts';
 import { problemKinds } from '../../../protocol/health/problem-kinds.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { isCopyName } from '../../data/backups/drills/core/decisions.ts';
+import { isCopyName } from '../../../protocol/stacks/internal-names.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { HIDDEN, mapFreeText } from '../../foundation/access/core/hide-config.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';

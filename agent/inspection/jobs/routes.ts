@@ -39,7 +39,7 @@ export const runRoutes = defineRoutes<JobsPlatform>('jobs', (api, { platform, st
     handle(request) {
       const keyOf = (run: Run) => `${runOrder(run)} ${run.appUid}`;
       const runs = platform.runs(request.query).filter(({ id }) => id === (request.query.run ?? id));
-      return pageOfItems(inReadableStacks(request, runs), keyOf, request.query, 'descending');
+      return pageOfItems(request.listed(inReadableStacks(request, runs)), keyOf, request.query, 'descending');
     },
   });
 

@@ -25,6 +25,8 @@ export interface StacksApi {
     settingsCommand(name: string, settings: StackSettings): Promise<CommandOf<'stack.save'>>;
     /** Lists the values of a stack's secrets and variables. They are for masking text, and no route returns them. @throws ShoalError not-ready */
     knownValues(name: string): Values;
+    /** Returns a response with the deploys of its apps and containers. Unless internals are wanted, it has no internal stack or job. */
+    present(body: unknown, hasInternals: boolean): unknown;
     /** Lists the changes that were made outside a stack's source, with secrets masked. */
     overrides(name: string): FieldChange[];
     /** Lists the differences between what two stacks run, with secrets masked. @throws ShoalError not-found */

@@ -4,6 +4,7 @@ import type { StackInput } from '../../../protocol/schemas/stacks/stack-operatio
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { commandCheck, commandPreparation, commandReview } from '../../foundation/catalog/extension-points.ts';
+import { internalSubjects } from '../../foundation/events/extension-points.ts';
 import { timedProblemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
@@ -17,6 +18,7 @@ import { binOperation, undeleteOperation } from './bin-operations.ts';
 import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
 import { checkReleaseCommandNotSkipped } from './check-release-command.ts';
 import { stackCommands } from './commands.ts';
+import { hideInternals, isInternal, withDeployRefs } from './core/hide-internals.ts';
 import type { StackKind } from './core/operation-types.ts';
 import { asStackRun, stackOperationType } from './core/operation-types.ts';
 import { othersOf } from './core/others.ts';
@@ -49,6 +51,7 @@ export const deploysModule = {
     stackNotDeploying: commandPreparation,
     stackHasNoSavedSettings: stackEmptyCheck,
     outputMask,
+    internalSubjects,
     timedProblemCheck,
     retainedImages: imageUses,
     deploy: operationKind('stack-deploy'),
@@ -91,6 +94,8 @@ export function createDeploysModule(base: DeploysModuleDeps) {
       source: (...args) => exportSource(deps, ...args),
       settingsCommand: (...args) => settingsCommand(deps, ...args),
       knownValues: (name) => knownValuesOf(deps, name),
+      present: (body, hasInternals) =>
+        withDeployRefs(deps.records, hasInternals ? body : hideInternals(deps.records, body)),
       overrides: (name) => listOverrides(deps, name),
       compare: (...args) => diffStacks(deps, ...args),
       diffDeploy: (...args) => diffDeploy(deps, ...args),
@@ -116,6 +121,7 @@ export function createDeploysModule(base: DeploysModuleDeps) {
         throw new ShoalError('conflict', msg('sources.stack-not-empty', { stack }));
     },
     outputMask: (stack, message) => maskOutput(deps, stack, message),
+    internalSubjects: (subject) => isInternal(deps.records, subject),
     timedProblemCheck: findWaitingExpiries,
     retainedImages: retainedImages(deps),
     deploy: defineStackOperation(deps, 'stack-deploy'),

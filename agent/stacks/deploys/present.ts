@@ -19,7 +19,6 @@ import { presentBin } from './core/bin.ts';
 import { union } from './core/inventory.ts';
 import { databasesOf, otherAppsOf } from './core/others.ts';
 import { deploysOf, withGit } from './core/push-states.ts';
-import { hasReleaseCommandJob, releaseCommandJobOf } from './core/release-command-jobs.ts';
 import { stackHealthOf } from './core/stack-health.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
@@ -120,7 +119,6 @@ export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
       ...(commit && { commit }),
       ...(finished > 0 && { finished }),
       ...(runState && { runState }),
-      ...(hasReleaseCommandJob(records, stack, app) && { releaseCommandJob: releaseCommandJobOf(app) }),
       ...(dependsOn && { dependsOn }),
     };
   });

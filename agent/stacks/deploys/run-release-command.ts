@@ -2,6 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
+import { withoutInternalNames, withoutInternals } from '../../../protocol/stacks/internal-names.ts';
 import { isActive } from '../../../protocol/workloads/run-state.ts';
 import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
@@ -10,6 +11,7 @@ import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { HEALTHY_DEADLINE_MS } from '../../workloads/runtime/core/startup.ts';
 import type { ChangeSet, ReleaseCommandChanges } from './core/change-set.ts';
 import { isServing } from './core/dependencies.ts';
+import { storedDeploysOf } from './core/history.ts';
 import { appsOf, hasFailure, progressOf } from './core/progress.ts';
 import { RELEASE_COMMAND_LABEL } from './core/release-command-jobs.ts';
 import { backupBefore, cancelBackups, runningRestoresOf } from './data-operations.ts';
@@ -26,7 +28,10 @@ export function releaseCommandStep(deps: StacksDeps, changes: ChangeSet, release
     const failure = await failureOf(runReleaseCommand(step, changes, releaseCommand));
     if (failure === undefined) return;
     step.signal.throwIfAborted();
-    throw new ShoalError(failure.code, msg('release-commands.failed', { name, reason: failure.codedMessage }));
+    throw new ShoalError(
+      failure.code,
+      msg('release-commands.failed', { name, reason: withoutInternals(failure.codedMessage) }),
+    );
   };
   return [`release-command ${name}`, onStack(deps, work)] as const;
 }
@@ -54,7 +59,7 @@ async function runReleaseCommand(
   const started = ownRun(step, app);
   if (started === undefined) await step.send('job', { ...releaseCommand.deploy, spec: { ...spec, labels } });
   else if (started.operationId !== undefined) scope.addChild(started.operationId);
-  const logs = msg('release-commands.logs', { job: `${stack}/${app}` });
+  const logs = msg('release-commands.logs', outputOf(step, releaseCommand.app));
   const id = backupBefore(deps, step.operation, releaseCommand.app);
   const detail = id ? msg('release-commands.after-backup', { id, logs }) : logs;
   scope.progress({ status: detail });
@@ -77,6 +82,12 @@ export async function stopReleaseCommands(
   await cancelBackups(step);
   for (const { app } of releaseCommands.map(({ deploy }) => deploy))
     await failureOf(stopRuns(step, app, ({ id }) => id === ownRun(step, app)?.id));
+}
+
+/** Returns the arguments with which `shoal job logs` shows the output of this deploy's release command. */
+function outputOf({ deps, stack, operation }: StackStep, app: string) {
+  const deploy = storedDeploysOf(deps.records, stack).find(({ operationId }) => operationId === operation.id);
+  return { app: `${stack}/${app}`, number: deploy?.number ?? 1 };
 }
 
 /** Returns the run that this operation has started, on this steward or an earlier one. */
@@ -109,16 +120,11 @@ async function awaitTurn(
   const earlier = releaseCommands.slice(0, releaseCommands.indexOf(releaseCommand));
   const isDone = (name: StepName) => progressOf(step.operation, name).state === 'done';
   await waitFor(() => [
-    ...earlier.flatMap(({ app, deploy }) => (isDone(`release-command ${app}`) ? [] : deploy.app)),
+    ...earlier.flatMap(({ app, deploy }) => (isDone(`release-command ${app}`) ? [] : withoutInternalNames(deploy.app))),
     ...releaseCommand.needs.filter((name) => !isDone(`deploy ${name}`)),
   ]);
   // An earlier run may still be stopping, or a user has started one. The job's timeout ends it.
-  await waitFor(() =>
-    platform
-      .runs({ stack, app })
-      .filter(isActive)
-      .map(({ id }) => id),
-  );
+  await waitFor(() => (platform.runs({ stack, app }).some(isActive) ? [withoutInternalNames(app)] : []));
   // A restore would replace what the command writes.
   await waitFor(() => runningRestoresOf(step));
   const isHealthy = (name: string) => isServing(readApp(records, stack, name), view.containersOf(stack, name));
@@ -141,7 +147,6 @@ async function releaseCommandFailure(
   if (job.state === 'unknown') lines.push(msg('release-commands.unknown'));
   if (job.state === 'timed-out') lines.push(msg('release-commands.timed-out'));
   if (needs.length === 0 && names.length > 0) lines.push(msg('release-commands.undeclared', { name: app, names }));
-  if (job.attempts.length > 0)
-    lines.push(msg('release-commands.full-output', { job: `${job.stack}/${job.app}`, id: job.id }));
+  if (job.attempts.length > 0) lines.push(msg('release-commands.full-output', outputOf(step, app)));
   return new ShoalError(job.attempts.length === 0 ? 'unplaceable' : code, msg('common.lines', { lines }));
 }

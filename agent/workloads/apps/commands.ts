@@ -3,6 +3,7 @@ import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { isAppOperation, Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { App, AppChange, ScaleRequest } from '../../../protocol/schemas/workloads/app.ts';
+import { versionName } from '../../../protocol/stacks/deploy-history.ts';
 import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { type CommandEvent, defineCommand } from '../../foundation/catalog/core/command.ts';
 import { appResource, meshResource, type Resource } from '../../foundation/catalog/core/permission.ts';
@@ -260,7 +261,14 @@ function fileKeys({ stack, app, spec }: CommandOf<'version.create'> | CommandOf<
   return [...digests].flatMap((sha256) => chunkKeysOf({ stack, app, sha256 }, limits.fileBytes));
 }
 
-function deployTarget({ replicas, version, spec, image }: CommandOf<'app.deploy'>): Message | string {
-  const target = image ?? spec?.image ?? (version === undefined ? msg('apps.target-current-version') : `v${version}`);
+/** A version is named by its number only if a user has asked for that number. */
+function versionTarget({ version, stackOperationId }: CommandOf<'app.deploy'>): Message {
+  if (version === undefined) return msg('apps.target-current-version');
+  return stackOperationId === undefined ? versionName(version) : msg('apps.target-earlier-version');
+}
+
+function deployTarget(command: CommandOf<'app.deploy'>): Message | string {
+  const { replicas, spec, image } = command;
+  const target = image ?? spec?.image ?? versionTarget(command);
   return replicas === undefined ? target : msg('apps.target-replicas', { count: replicas, target });
 }

@@ -15,6 +15,7 @@ import { drainMoves, isCurrentMove, moveStewardKey } from './core/drains.ts';
 import { composeMoves } from './core/moves/compose-moves.ts';
 import { composeOperation } from './core/operation-view.ts';
 import { isReferencedByApp, retryCommand } from './core/operations.ts';
+import { deployRefOf } from './core/version-names.ts';
 import type { ObserveMovesDeps } from './moves/observe-moves.ts';
 import { observeMoves } from './moves/observe-moves.ts';
 import { rebalancePlan } from './moves/rebalance-plan.ts';
@@ -50,6 +51,7 @@ export function appOperationKind({ catalog, view }: Deps): OperationKind<AppOper
           steward: view.stewardOf(stewardKey(record)),
           deployment: deploymentOf(record),
           nameOf: (hostId) => view.host(hostId)?.name,
+          deployOf: (version) => deployRefOf(records, { stack: record.stack, name: record.app }, version),
         },
       );
     },

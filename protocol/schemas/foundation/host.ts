@@ -23,6 +23,7 @@ import {
   OperationIdSchema,
   Timestamp,
 } from './common.ts';
+import { DeployRef } from './deploy-ref.ts';
 import { Health, HostFault } from './health.ts';
 import { HostInventory } from './host-inventory.ts';
 import { codedDetail } from './message.ts';
@@ -338,6 +339,7 @@ export type Host = Type.Static<typeof Host>;
 export const Container = Type.Object(
   {
     ...ContainerState.properties,
+    deploy: Type.Optional(DeployRef),
     hostId: HostIdSchema,
     hostName: Name,
     hostStatus: Liveness,

@@ -15,6 +15,7 @@ import {
   Timestamp,
 } from './common.ts';
 import { Role } from './credential.ts';
+import { DeployRef } from './deploy-ref.ts';
 import { CodedMessage, codedDetail, detailOf } from './message.ts';
 import type { SequentialKind } from './operation-step.ts';
 import {
@@ -363,6 +364,7 @@ export const AppOperation = Type.Object(
     ...progressFields,
     /** Present during a rollout. */
     rollout: Type.Optional(RolloutView),
+    deploy: Type.Optional(DeployRef),
   },
   { $id: 'AppOperation' },
 );

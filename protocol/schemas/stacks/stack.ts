@@ -131,8 +131,6 @@ export const Stack = Type.Object(
         finished: Type.Optional(Type.Integer()),
         /** Jobs only: the state of the latest run. */
         runState: Type.Optional(Type.String()),
-        /** The job that has the runs and the output of its release command. */
-        releaseCommandJob: Type.Optional(AppName),
         /** The apps that it depends on in the current deploy. */
         dependsOn: Type.Optional(Type.Array(AppName)),
         /** Those of its routes, and then the ports on its own hosts, such as `tcp://10.0.0.2:8080 (h2)`. */

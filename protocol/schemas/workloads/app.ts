@@ -11,6 +11,7 @@ import {
   signal,
   Timestamp,
 } from '../foundation/common.ts';
+import { DeployRef } from '../foundation/deploy-ref.ts';
 import { AppHealth } from '../foundation/health.ts';
 import { SkippedHost } from '../foundation/operation.ts';
 import { command, orNull, requestBody } from '../foundation/request.ts';
@@ -192,7 +193,10 @@ export const App = Type.Object(
 export type App = Type.Static<typeof App>;
 
 /** An app as the API reads it: its record, and whether it serves. */
-export const AppItem = Type.Object({ ...App.properties, ...AppHealth.properties }, { $id: 'AppItem' });
+export const AppItem = Type.Object(
+  { ...App.properties, ...AppHealth.properties, deploy: Type.Optional(DeployRef) },
+  { $id: 'AppItem' },
+);
 export type AppItem = Type.Static<typeof AppItem>;
 
 export const AppChange = requestBody(

@@ -71,7 +71,7 @@ it('runs before the first replicas, and not in a deploy that changes nothing', a
   for (const _ of ['first', 'again'])
     expect(await up(1, 'CREATE TABLE log (version int, what text, id serial)')).toMatchObject({ exitCode: 0 });
   await expect.poll(() => starts(1), { timeout: 60_000 }).toBe('release replica replica');
-  expect(await shoal('job', 'logs', 'shop/web-release-command')).toContain('CREATE TABLE');
+  expect(await shoal('job', 'logs', 'shop/web')).toContain('CREATE TABLE');
 });
 
 it('shows the error of a migration, and keeps the old replicas', async () => {

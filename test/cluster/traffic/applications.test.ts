@@ -89,7 +89,7 @@ describe('the services of examples/voting', () => {
     const broken = join(cluster.diskOf(h2), 'broken.yaml');
     await writeFile(broken, 'services: { worker: { command: [ls, /missing-file] } }');
     await expect(deploy('-f', 'compose.yaml', '-f', broken)).rejects.toThrow(/last output: .*missing-file/);
-    expect(await h2.exec('shoal', 'stack', 'ps', 'shop')).toMatch(/shop-worker-\S+ .* v1 /);
+    expect(await h2.exec('shoal', 'stack', 'ps', 'shop')).toMatch(/shop-worker-\S+ .* deploy 1 /);
   });
 
   it('reach Redis through a TCP route on another host', async () => {

@@ -35,8 +35,56 @@ export function checkResponse(journal: Journal, { user, host }: Client, exchange
     journal.fail('no defect', `${name} is refused`, `${path}: ${problem?.detail}`);
   const secret = SHOWS_SECRETS.includes(name) ? undefined : secretIn(text, journal);
   if (secret !== undefined) journal.fail('no leak', `secret in ${name}`, around(text, secret));
+  checkInternals(journal, exchange);
   if (user === 'eve' && text.includes(VALUE_MARK))
     journal.fail('no leak', `variable of another team in ${name}`, around(text, VALUE_MARK));
+}
+
+const INTERNAL_NAME = /[a-z0-9](?<!--skip)-release-command|-(drill|table)-[0-9a-f]{8}/;
+/** Not the tag of an image or of a commit. */
+const APP_VERSION = /(?<![\w:/.@"-]|tag |tags )v\d+\b(?![.-]\w)|\bVersion \d+ crashed/;
+const RUN_ID = /\brn_\w+/;
+/** These record exactly what was done. */
+const SHOWS_INTERNALS = /Audit|Shell/;
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Checks whether an object is about a Compose stack. What a user does to one app, such as `rollback --to`, keeps its versions. */
+const isOfStack = (item: Fields): boolean =>
+  'stackOperationId' in item ||
+  'hasSource' in item ||
+  (/^(stack[.-]|push|drill|table-restore|deploy\.)/.test(String(item.kind)) && item.app === undefined) ||
+  (item.app === 'web' && /^rollout\./.test(String(item.kind)));
+
+/** Lists the English messages in a response, and says of each whether it is about a Compose stack. */
+function* textsOf(value: unknown, isInStack = false): Generator<{ text: string; isInStack: boolean }> {
+  if (typeof value !== 'object' || value === null) return;
+  const isInside = isInStack || isOfStack(value as Fields);
+  for (const [key, part] of Object.entries(value)) {
+    if (typeof part !== 'string') yield* textsOf(part, isInside);
+    else if (['detail', 'message', 'why'].includes(key)) yield { text: part, isInStack: isInside };
+  }
+}
+
+/** Checks that no message and no list shows an app's version in a stack, a release command's job or run, or a temporary stack. */
+function checkInternals(journal: Journal, { name, path, text, reply }: Exchange): void {
+  // The checks ask for such containers by name.
+  if (INTERNAL_NAME.test(path) || SHOWS_INTERNALS.test(name)) return;
+  const fail = (what: string, where: string, found: string) =>
+    journal.fail('no leak', `${what} in ${name}`, around(where, found));
+  for (const message of textsOf(reply.body ?? reply.problem)) {
+    const [internal] = INTERNAL_NAME.exec(message.text) ?? [];
+    if (internal) fail('internal name', message.text, internal);
+    if (!message.isInStack) continue;
+    const [version] = APP_VERSION.exec(message.text) ?? [];
+    if (version) fail('version of an app', message.text, version);
+    const [run] = (message.text.includes('release command') && RUN_ID.exec(message.text)) || [];
+    if (run) fail('run of a release command', message.text, run);
+  }
+  // Clients do not show the name by which an operation finds its step again.
+  const shown = text.replaceAll(/"name":"[a-z-]+ [^"]*"/g, '');
+  const [listed] = (/^list|^getStack$/.test(name) && INTERNAL_NAME.exec(shown)) || [];
+  if (listed) fail('internal item', shown, listed);
 }
 
 /** Checks an entry of an agent's log. Controllers log an exception at a low level and retry, so every level is searched for bugs. */
@@ -72,6 +120,7 @@ export async function browseAsGuest(run: Run): Promise<void> {
 export async function browseAsOutsider(run: Run): Promise<void> {
   const admin = run.admin();
   await admin.get('listEvents', { query: { limit: 50 } });
+  await admin.get('listOperations', { query: { limit: 20 } });
   if (!run.tokens.has('eve')) return;
   const eve = run.client('eve', admin.host);
   const dice = run.dice.of(`browse ${run.journal.elapsedMs()}`);

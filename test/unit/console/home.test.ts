@@ -61,9 +61,7 @@ const stack = (name: string, fields: object = {}) =>
     status: 'deployed',
     health: 'healthy',
     operationId: 'op_1',
-    apps: [
-      { name: 'web', isFromSource: true, urls: [`https://${name}.test`], releaseCommandJob: 'web-release-command' },
-    ],
+    apps: [{ name: 'web', isFromSource: true, urls: [`https://${name}.test`] }],
     ...fields,
   });
 const app = (stack: string, name: string, replicas = 0) =>
@@ -82,13 +80,7 @@ it('shows each thing on Home once, failing ones first, with previews under their
     }),
     stack('shop-pr-7', { preview: { parent: 'shop', number: 7 } }),
   ];
-  const apps = [
-    app('shop', 'web'),
-    app('shop', 'web-release-command'),
-    app('shop', 'db'),
-    app('shop', 'tool'),
-    app('pay', 'api', 1),
-  ];
+  const apps = [app('shop', 'web'), app('shop', 'db'), app('shop', 'tool'), app('pay', 'api', 1)];
   const databases = [{ ...database('shop'), health: 'down' as const }, database('shop-pr-7'), database('shared')];
   const workloads = workloadsOf({ stacks, apps, databases, routes: [] }, () => undefined);
   expect(workloads.map(({ kind, name }) => `${kind} ${name}`)).toEqual([

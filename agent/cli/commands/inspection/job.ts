@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { isAppOperation, isSequential } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
 import { isActive, runDurationMs } from '../../../../protocol/workloads/run-state.ts';
 import { upcomingTick } from '../../../../protocol/workloads/schedule.ts';
@@ -59,7 +60,8 @@ function addJob(program: Command, handle: Handle): void {
     showRun,
   );
   handle(
-    ofRun('logs', 'Show the output of a run')
+    ofRun('logs', "Show the output of a run, or of an app's release command")
+      .option('--deploy <number>', 'Show the release command of this deploy (default: the latest that ran it)')
       .option('-f, --follow', 'Follow the output until the run ends')
       .option('-c, --container <name>', 'Show the output of a sidecar or init container instead'),
     showLogs,
@@ -140,6 +142,30 @@ async function findRun(api: Api, args: readonly string[]): Promise<Run> {
   return latest;
 }
 
+/** Returns the run of an app's release command, if the user names a deploy, or an app that has no runs of its own. */
+async function findReleaseCommand(api: Api, args: readonly string[], deploy?: string): Promise<Run | undefined> {
+  const [name, id] = positionals(args);
+  const { stack, app } = parseApp(name);
+  if (deploy === undefined && (id !== '' || (await api.list('listRuns', { query: { stack, app } })).length > 0))
+    return undefined;
+  const found = (await api.list('listOperations', { query: { stack, kind: 'stack-deploy' } })).filter(isSequential);
+  const deploys = deploy === undefined ? [] : ((await api.call('getStack', { params: { stack } })).deploys ?? []);
+  const wanted = deploys.find(({ number }) => String(number) === deploy)?.operationId;
+  for (const { releaseCommands } of found.filter((each) => deploy === undefined || each.id === wanted)) {
+    // The backup before the command is a child too.
+    for (const operation of releaseCommands?.find((each) => each.app === app)?.operationIds ?? []) {
+      const child = await api.call('getOperation', { params: { operation } });
+      if (!isAppOperation(child) || child.runId === undefined) continue;
+      const [run] = await api.list('listRuns', { query: { stack, app: child.app, run: child.runId } });
+      if (run) return run;
+    }
+  }
+  if (deploy === undefined) return undefined;
+  throw new CliError(exitCodes.notFound, `deploy ${deploy} has no output of a release command of ${name}`, {
+    next: `shoal stack show ${stack}`,
+  });
+}
+
 async function showRun(session: Session, { wait }: { readonly wait?: true }, args: readonly string[]): Promise<void> {
   const api = await session.api();
   const run = await findRun(api, args);
@@ -175,11 +201,11 @@ async function showRun(session: Session, { wait }: { readonly wait?: true }, arg
 
 async function showLogs(
   session: Session,
-  { follow, container }: { readonly follow?: boolean; readonly container?: string },
+  { follow, container, deploy }: { readonly follow?: boolean; readonly container?: string; readonly deploy?: string },
   args: readonly string[],
 ): Promise<void> {
   const api = await session.api();
-  const run = await findRun(api, args);
+  const run = (await findReleaseCommand(api, args, deploy)) ?? (await findRun(api, args));
   if (follow === true)
     return untilInterrupt(session, async () => void (await followRun(session, api, run, true, container)));
   for await (const entry of api.jsonLines('readRunLogs', { params: paramsOf(run), query: { container } }))

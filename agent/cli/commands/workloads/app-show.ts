@@ -3,6 +3,7 @@ import { limits } from '../../../../protocol/limits.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AlertThresholds } from '../../../../protocol/schemas/health/alert.ts';
 import type { App, AppItem, HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
+import { versionText } from '../../../../protocol/stacks/deploy-history.ts';
 import { mainUrl, namedFirst } from '../../../../protocol/stacks/main-url.ts';
 import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
@@ -139,7 +140,7 @@ async function appTable(session: Session, apps: readonly AppItem[], stack: strin
         title: 'DEPLOYMENTS',
         cell: (app) => (app.state === 'deleting' ? 'being removed' : deploymentsText(app, containers) || 'none'),
       },
-      { title: 'LATEST', cell: (app) => (app.latestVersion === 0 ? '' : `v${app.latestVersion}`) },
+      { title: 'LATEST', cell: (app) => (app.latestVersion === 0 || app.deploy ? '' : `v${app.latestVersion}`) },
       { title: 'IMAGE', cell: (app) => [...new Set(images.get(app.uid)?.map(shortImage))].join(', ') },
       { title: 'URL', cell: (app) => firstOf(urlsOf(app)) },
       { title: 'UPDATED', cell: (app) => formatAge(app.updatedAt, nowMs), isNumber: true },
@@ -176,11 +177,13 @@ function deploymentText(
   containers: readonly Container[],
 ): string {
   const { cluster, version, replicas, rollout, skipped } = deployment;
-  if (isJob(app)) return `${app.mode} v${version} in ${cluster}`;
+  const name = versionText(version, deployment === app.deployments[0] ? app.deploy : undefined);
+  if (isJob(app)) return `${app.mode} ${name} in ${cluster}`;
 
   const mode = app.mode === 'global' ? 'one per host: ' : '';
-  const rolling = rollout === undefined ? '' : ` (from v${rollout.from.version}, ${rollout.open} updated or updating)`;
-  const parts = [`${mode}${replicas} of v${version} in ${cluster}${rolling}`];
+  const from = app.deploy ? '' : `from v${rollout?.from.version}, `;
+  const rolling = rollout === undefined ? '' : ` (${from}${rollout.open} updated or updating)`;
+  const parts = [`${mode}${replicas} of ${name} in ${cluster}${rolling}`];
 
   const ready = countReadyReplicas(containers.filter((each) => each.appUid === app.uid && each.cluster === cluster));
   const { finished, failed } = endedOf(deployment);

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import type { Container, ExtraState } from '../../../../protocol/schemas/foundation/host.ts';
+import { versionText } from '../../../../protocol/stacks/deploy-history.ts';
 import { isPhaseKnown, staleReason } from '../../../../protocol/workloads/container-status.ts';
 import { cpuLimitOf } from '../../../../protocol/workloads/cpu.ts';
 import { shownRolesOf } from '../../../../protocol/workloads/held-roles.ts';
@@ -117,7 +118,7 @@ export function containerTable(session: Session, containers: readonly Container[
     { title: 'HOST', cell: (container) => container.hostName },
     { title: 'STATE', cell: stateOf, isState: true },
     ...(containers.some(rolesText) ? [{ title: 'ROLE', cell: rolesText }] : []),
-    { title: 'VERSION', cell: (container) => `v${container.version}` },
+    { title: 'VERSION', cell: (container) => versionText(container.version, container.deploy) },
     { title: 'PORTS', cell: ports },
     { title: 'ADDRESS', cell: (container) => container.lanAddress ?? container.address },
     { title: 'MEMORY', cell: (container) => formatMemory(container), isNumber: true },

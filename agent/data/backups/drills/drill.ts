@@ -3,6 +3,7 @@ import { fromDetail, msg, toDetail } from '../../../../protocol/messages/message
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { DrillInput, DrillResult } from '../../../../protocol/schemas/data/backups/schedule.ts';
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import { withoutInternals } from '../../../../protocol/stacks/internal-names.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
@@ -17,7 +18,7 @@ import { HEALTHY_DEADLINE_MS } from '../../../workloads/runtime/core/startup.ts'
 import { backupsOf } from '../core/backups.ts';
 import { isOffSite } from '../core/places.ts';
 import type { RestoresApi } from '../restore/api.ts';
-import { drillActorOf, removeCopy, startCopy } from '../restore/temporary-fork.ts';
+import { drillActorOf, forgetCopy, removeCopy, startCopy } from '../restore/temporary-fork.ts';
 import { schedulesUsing } from '../schedules/core/schedules.ts';
 import type { SchedulesDeps } from '../schedules/deps.ts';
 import { drillOperation, drillsInTurn, runningDrillsOf } from './core/decisions.ts';
@@ -50,25 +51,26 @@ export const defineDrill = (deps: DrillsDeps) =>
     stewardKey: () => DRILLS_STEWARD_KEY,
     quorum: 'majority',
     actor: ({ stack = '' }) => drillActorOf(deps.records, stack),
-    plan: ({ input }) => ['wait-for-drills', `prove-backup ${input.copy}`, `remove-copy ${input.copy}`],
+    plan: () => ['wait-for-drills', 'prove-backup', 'remove-copy'],
     async run(op) {
       const { records, clock } = deps;
       const { copy } = op.input;
       const found: Pick<DrillResult, 'backup' | 'restoreMs' | 'notices'> = { notices: [] };
       op.atEnd(({ id: operationId, problem }) => {
         const finishedAt = timestamp({ nowMs: clock.nowMs() });
-        const failure = problem && { problem: toDetail(fromDetail(problem), 4_096) };
+        const failure = problem && { problem: toDetail(withoutInternals(fromDetail(problem)), 4_096) };
         const result = problem?.code === 'cancelled' ? undefined : { ...found, ...failure, operationId, finishedAt };
-        return readStack(records, op.stack) ? [resultWrite(records, op.stack, finishedAt, result)] : [];
+        const results = readStack(records, op.stack) ? [resultWrite(records, op.stack, finishedAt, result)] : [];
+        return [...results, ...forgetCopy(records, copy)];
       });
       const turn = await op.step('wait-for-drills', (step) => awaitTurn(deps, op, step));
       found.backup = turn.backup;
       const remove = (step: StepScope) => removeCopy(records, step, copy);
-      op.undo(`remove-copy ${copy}`, remove);
-      Object.assign(found, await op.step(`prove-backup ${copy}`, (step) => prove(deps, op, step, turn)));
+      op.undo('remove-copy', remove);
+      Object.assign(found, await op.step('prove-backup', (step) => prove(deps, op, step, turn)));
       await op.commit();
       // The backup is proven all the same. A copy that stays is a problem of its own.
-      await failureOf(op.step(`remove-copy ${copy}`, remove));
+      await failureOf(op.step('remove-copy', remove));
     },
   });
 

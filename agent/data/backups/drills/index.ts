@@ -1,4 +1,5 @@
 import { msg } from '../../../../protocol/messages/message.ts';
+import { isCopyName } from '../../../../protocol/stacks/internal-names.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
@@ -11,7 +12,7 @@ import { operationKind } from '../../../foundation/operations/extension-points.t
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { drillAdmin } from '../restore/temporary-fork.ts';
 import { scheduleKeyOf, scheduleRecords, stackIn } from '../schedules/records.ts';
-import { hasCopy, isCopyName, runningDrillsOf, sourceOfLeftover, startDrill } from './core/decisions.ts';
+import { hasCopy, runningDrillsOf, sourceOfLeftover, startDrill } from './core/decisions.ts';
 import { nextDrillMs } from './core/results.ts';
 import { backupToProve, type DrillsDeps, defineDrill } from './drill.ts';
 import { findFailedDrills, findMissedDrills } from './problems.ts';

@@ -22,7 +22,7 @@ export function* findFailedDrills({ records }: CheckedState): Generator<Finding>
   }
   for (const { name: copy, fork } of records.list(stackRecords.prefix()).map(({ value }) => value)) {
     const stack = fork && sourceOfLeftover(records, copy);
-    if (stack) yield { kind: 'drill.leftover', stack, message: msg('drills.leftover', { stack, copy }) };
+    if (stack) yield { kind: 'drill.leftover', stack, message: msg('drills.leftover', { stack }) };
   }
 }
 

@@ -1,10 +1,13 @@
 import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
+import { ownerRecords } from '../../../foundation/access/records.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
+import { stackOf } from '../../../foundation/operations/core/locks.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
 import { DRILL_ACTOR_ID } from '../../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
-import { deployStateOf, forkOf } from '../../../workloads/apps/core/stacks.ts';
+import { deployStateOf, forkOf, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { forkActorOf } from '../../forks/core/forks.ts';
 import type { RestoresApi } from './api.ts';
 
@@ -38,4 +41,17 @@ export async function removeCopy(view: CatalogView, step: StepScope, stack: stri
   if (!isGone()) await step.send({ kind: 'stack.delete', stack, volumes: true }, { actor: drillAdmin });
   const hasEnded = () => isGone() || runningOperationOf(view, stack) === undefined;
   await step.wait(() => undefined, hasEnded, { timeoutMs: REMOVAL_MS });
+}
+
+/** Returns the writes that delete what outlasts a stack, once a copy is gone: its operations, and its team's claim to the name. */
+export function forgetCopy(view: CatalogView, copy: string): Write[] {
+  if (readStack(view, copy) !== undefined) return [];
+  const operations = view
+    .list(operationRecords.prefix())
+    .filter(({ value }) => value.state !== 'running' && stackOf(value) === copy);
+  const owner = ownerRecords.key('stack', copy);
+  return [...operations.map(({ key }) => key), ...(view.get(owner) ? [owner] : [])].map((key) => ({
+    key,
+    value: undefined,
+  }));
 }

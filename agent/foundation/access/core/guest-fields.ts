@@ -13,7 +13,7 @@ const states = `accessLog actorRole alertKind breaker by cause change code crash
 const names = `acceptedBy actor additionalApps address app appUid auctioneer author backup baseImage branch build buildCluster
   builtBy cluster commit confirmedBy container copy createdBy database databaseName databaseSecrets definition deletedBy dependsOn
   dockerName driver emptyVolumes field host hostName hosts id image instance label lanAddress missing missingVariables name
-  operation parent parentStack passwordSecret platforms previewOf privileges ref reference refs releaseCommandJob releaseCommandOf
+  operation parent parentStack passwordSecret platforms previewOf privileges ref reference refs releaseCommandOf
   repository resolvedImage role secrets service services stack steward subdomain tag team toHostName toImage
   tokenSecret uid updatedBy version volume volumes withheldSecrets zone operationIds places only chosen hostNames readHost`;
 

@@ -6,7 +6,7 @@ import { isGuestField, isGuestParam } from './guest-fields.ts';
 export const HIDDEN = '(hidden)';
 
 /** The fields with the English text of a message, and those with its coded form. */
-const messageFields = [
+export const messageFields = [
   ['detail', 'codedDetail'],
   ['message', 'codedMessage'],
   ['why', 'codedWhy'],

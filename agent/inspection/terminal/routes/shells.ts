@@ -26,6 +26,7 @@ export const shellRoutes = defineRoutes<TerminalApi>('shells', (api, { platform 
     needs: ['shell.open', 'container'],
     description: "Lists the container's shell sessions, including those that ended in the last minute.",
     params: containerParams,
+    config: { showsInternals: true },
     returns: pageOf(ShellSession),
     handle: async (request) => ({ items: await platform.shells.list(request.params.container, actorOf(request)) }),
   });

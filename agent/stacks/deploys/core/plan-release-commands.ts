@@ -71,7 +71,7 @@ export function draftReleaseCommands(
     if (owner === undefined || releaseCommand === undefined) return [];
     const deploy = draftJob(draft, owner, releaseCommandSpecOf(borrowedSpec(draft, input, owner), releaseCommand));
     const names = turn.needs.filter((name) => byName.get(name)?.change !== 'unchanged');
-    const params = { name: turn.app, job: deploy.app };
+    const params = { name: turn.app };
     draft.report(
       'note',
       names.length === 0

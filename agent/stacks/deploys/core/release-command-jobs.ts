@@ -1,6 +1,7 @@
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { RELEASE_COMMAND_SUFFIX } from '../../../../protocol/stacks/internal-names.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
@@ -12,7 +13,7 @@ const DEFAULT_TIMEOUT_MS = 30 * 60_000;
 
 /** Returns the name of the job that runs an app's release command. Like any app's name, it has at most 63 characters. */
 export const releaseCommandJobOf = (app: string): string =>
-  `${app.length <= 47 ? app : `${app.slice(0, 39)}${hashHex(app).slice(0, 8)}`}-release-command`;
+  `${app.length <= 47 ? app : `${app.slice(0, 39)}${hashHex(app).slice(0, 8)}`}${RELEASE_COMMAND_SUFFIX}`;
 
 export function hasReleaseCommandJob(view: CatalogView, stack: string, app: string): boolean {
   const job = readApp(view, stack, releaseCommandJobOf(app));

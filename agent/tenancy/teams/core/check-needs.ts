@@ -162,8 +162,7 @@ export function refuseNeed({ before }: Change, need: UnmetNeed, all: readonly Un
   const refused = need.denial ?? refuseUngranted({ team, cluster: clusterOf(gain, need) }, grant, fields);
   if (!gain.isExisting) return refused;
   const params = { what: nameOfGain(gain), need: name, reason: refused.codedDetail };
-  if (gain.is === 'version' && gain.isFallback)
-    return refuse('forbidden', msg('needs.fallback', { ...params, version: gain.version.number }));
+  if (gain.is === 'version' && gain.isFallback) return refuse('forbidden', msg('needs.fallback', params));
   const hint = isInBin(before, gain.stack) ? removalOf(before, gain) : undefined;
   return refuse(
     'forbidden',

@@ -94,7 +94,8 @@ export class FailureHandler {
   /** Rolls back a version that crashed soon after its rollout. Returns true if it did. */
   async rollBackIfProbationFailed({ app, deployment, containers }: DeploymentState): Promise<boolean> {
     const { operations, clock, view, versionOf, requeueAfter } = this.#deps;
-    const reason = probationFailure(deployment, containers, (atMs) => elapsedMs(clock, atMs));
+    const agoMs = (atMs: number) => elapsedMs(clock, atMs);
+    const reason = probationFailure(deployment, containers, agoMs, undefined, operations.isFromSource(app));
     // The probation of a version that a stack has deployed names no previous version. The stack's steward decides instead.
     const previousNumber = deployment.probation?.previous;
     if (reason === undefined || previousNumber === undefined) return false;

@@ -31,6 +31,7 @@ import { newOperation, supersede } from '../core/operations.ts';
 import { failProbation } from '../core/rollout/probation.ts';
 import { isRolling, type Rolling, rescale } from '../core/rollout/rollout.ts';
 import { type ReplicaCap, replicaCap } from '../core/team-quota.ts';
+import { isFromSource, nameVersion } from '../core/version-names.ts';
 import { appRecords, fileRecords, lastTickRecords, runRecords, versionRecords } from '../records.ts';
 
 const MAX_DECISIONS = 16;
@@ -156,7 +157,7 @@ export class OperationWriter {
         const { probation: _ended, ...kept } = deployment;
         const message = msg('apps.event-rollback-not-allowed', {
           app: `${app.stack}/${app.name}`,
-          version: previous,
+          version: this.nameVersion(app, previous),
           reason,
         });
         const event = events.writeOf({ kind: 'app.rollback-refused', stack: app.stack, app: app.name, message });
@@ -167,8 +168,22 @@ export class OperationWriter {
       return [rollback, operationWrite(started), ...(running === undefined ? [] : [supersede(running, id, context)])];
     });
     if (started === undefined) return;
-    const message = msg('apps.event-rollback-crashed', { app: `${app.stack}/${app.name}`, version: previous, reason });
+    const message = msg('apps.event-rollback-crashed', {
+      app: `${app.stack}/${app.name}`,
+      version: this.nameVersion(app, previous),
+      reason,
+    });
     this.reportRollout(started, 'app.rolled-back', message);
+  }
+
+  /** Names a version of an app for a message. */
+  nameVersion(app: App, version: number): Message {
+    return nameVersion(catalogViewOf(this.#deps.catalog), app, version);
+  }
+
+  /** Checks whether the source of an app's stack deploys the app. */
+  isFromSource(app: App): boolean {
+    return isFromSource(catalogViewOf(this.#deps.catalog), app);
   }
 
   /**

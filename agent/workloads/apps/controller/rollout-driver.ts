@@ -109,7 +109,7 @@ export class RolloutDriver {
     const message =
       changed.rollout.reverting === undefined
         ? msg('apps.event-rollout-paused', params)
-        : msg('apps.event-rollout-reverting', { ...params, version: changed.version });
+        : msg('apps.event-rollout-reverting', { ...params, version: operations.nameVersion(app, changed.version) });
     operations.reportRollout(operation, `rollout.${changed.rollout.paused ? 'paused' : 'reverting'}`, message);
   }
 

@@ -1,10 +1,12 @@
 import type { ContainerId } from '../../../../protocol/ids.ts';
 import { copyDetail, fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Message } from '../../../../protocol/messages/template.ts';
+import type { DeployRef } from '../../../../protocol/schemas/foundation/deploy-ref.ts';
 import type { AppOperation, AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Step } from '../../../../protocol/schemas/foundation/operation-step.ts';
 import { STEP_DETAIL_MAX } from '../../../../protocol/schemas/foundation/operation-step.ts';
 import type { RolloutView } from '../../../../protocol/schemas/workloads/rollout.ts';
+import { versionName } from '../../../../protocol/stacks/deploy-history.ts';
 import { waitingOfSteps } from '../../../foundation/operations/core/steps.ts';
 
 /**
@@ -48,12 +50,13 @@ export function describeOperation(
   record: AppOperationRecord,
   replicas: readonly ReplicaStep[],
   rollout: RolloutView | undefined,
+  deploy?: DeployRef,
 ): Pick<AppOperation, 'title' | 'subject' | 'steps' | 'waiting' | 'paused'> {
   const steps = replicas.map((replica) => toStep(record, replica));
   const hold = rollout && holdOfRollout(`${record.stack}/${record.app}`, rollout);
   const waiting = hold ?? waitingOfSteps(steps, record.createdAt);
   return {
-    title: toDetail(titleOf(record), 512),
+    title: toDetail(titleOf(record, deploy), 512),
     subject: { type: 'app', name: record.app },
     steps,
     ...(waiting && { waiting }),
@@ -61,9 +64,20 @@ export function describeOperation(
   };
 }
 
-/** Returns a title such as `deploy shop/web v3, 5 replicas in default`. */
-function titleOf({ kind, stack, app, version, replicas, cluster, skipped, runId }: AppOperationRecord): Message {
-  let title = msg(titleCodes[kind], { app: `${stack}/${app}${version === undefined ? '' : ` v${version}`}` });
+/** The job of a release command, and the app of a stack that is gone, have no deploy. Their version is left out. */
+function subjectOf(
+  { stack, app: name, version, stackOperationId }: AppOperationRecord,
+  deploy?: DeployRef,
+): Message | string {
+  const app = `${stack}/${name}`;
+  if (version === undefined || (stackOperationId && deploy === undefined)) return app;
+  return msg(deploy ? 'apps.title-of-deploy' : 'apps.title-version', { app, version: versionName(version, deploy) });
+}
+
+/** Returns a title such as `deploy shop/web v3, 5 replicas in eu`, or `restart shop/web from deploy 7, 5 replicas`. */
+function titleOf(record: AppOperationRecord, deploy: DeployRef | undefined): Message {
+  const { kind, replicas, cluster, skipped, runId } = record;
+  let title = msg(titleCodes[kind], { app: subjectOf(record, deploy) });
   // Only operations on global apps have `skipped`, and only those on jobs have a run.
   if (skipped !== undefined) title = msg('apps.title-global', { title });
   else if (replicas !== undefined && runId === undefined) title = msg('apps.title-replicas', { title, replicas });

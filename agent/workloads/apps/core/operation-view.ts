@@ -1,9 +1,11 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Detail } from '../../../../protocol/messages/message.ts';
-import { copyDetail, fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import { copyDetail, fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { DeployRef } from '../../../../protocol/schemas/foundation/deploy-ref.ts';
 import type { ContainerState, Liveness } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AppOperation, AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import { versionName } from '../../../../protocol/stacks/deploy-history.ts';
 import { assertNever } from '../../../foundation/lib/core/context.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import type { ReplicaStep } from './describe-operation.ts';
@@ -30,19 +32,23 @@ export function composeOperation(
   containers: readonly LocatedContainer[],
   context: OperationContext = {},
 ): AppOperation {
-  const { steward, deployment, nameOf = () => undefined } = context;
+  const { steward, deployment, deployOf, nameOf = () => undefined } = context;
   const rolling =
     record.state === 'running' && deployment !== undefined && isRolling(deployment) ? deployment : undefined;
   const { steps, done, total } =
     rolling === undefined
       ? progress(record, containers.filter(isAffectedBy(record)), nameOf)
-      : rollingProgress(rolling, containers.filter(isIn(record, rolling.cluster)), record.failures);
+      : rollingProgress(rolling, containers.filter(isIn(record, rolling.cluster)), record.failures, (version) =>
+          versionName(version, deployOf?.(version)),
+        );
   const rollout = rolling && viewOf(rolling);
+  const deploy = record.version === undefined ? undefined : deployOf?.(record.version);
   return {
     ...record,
     ...(steward === undefined ? {} : { steward }),
     ...(rollout === undefined ? {} : { rollout }),
-    ...describeOperation(record, steps, rollout),
+    ...(deploy && { deploy }),
+    ...describeOperation(record, steps, rollout, deploy),
     done,
     total,
   };
@@ -54,6 +60,8 @@ export interface OperationContext {
   /** The current state of the deployment that the operation changes. */
   readonly deployment?: Deployment | undefined;
   readonly nameOf?: ((hostId: HostId) => string | undefined) | undefined;
+  /** Returns the deploy of the stack that a version of the app stands for. */
+  readonly deployOf?: (version: number) => DeployRef | undefined;
 }
 
 /**
@@ -64,6 +72,7 @@ function rollingProgress(
   { version, replicas, rollout }: Rolling,
   containers: readonly LocatedContainer[],
   failures: AppOperationRecord['failures'],
+  nameVersion: (version: number) => Message,
 ): Progress {
   const current = containers.filter((c) => c.version === version);
   const { keep } = split(current, replicas);
@@ -77,13 +86,13 @@ function rollingProgress(
     .slice(0, Math.max(0, replicas - keep.length))
     .map((container): ReplicaStep => {
       const failed = failures.findLast(({ replica }) => replica === container.replica);
-      const old = container.version;
+      const old = nameVersion(container.version);
       const message =
         failed === undefined
           ? msg('apps.step-old-version', { old })
           : msg('apps.step-old-version-failed', {
               old,
-              version: failed.version ?? version,
+              version: nameVersion(failed.version ?? version),
               reason: fromDetail(failed),
             });
       const { codedDetail: _replaced, ...step } = stepOf(container);

@@ -19,6 +19,7 @@ import { deployedIn, withDeployment } from './deployments.ts';
 import { refuseJobSettings } from './job-deployments.ts';
 import { newOperation, runningOperation, supersede } from './operations.ts';
 import { continueRollout, isRolling, pause, type Rolling, resume, revert } from './rollout/rollout.ts';
+import { nameVersion } from './version-names.ts';
 import { readVersion } from './versions.ts';
 
 /**
@@ -98,7 +99,7 @@ export const actOnRollout = (command: CommandOf<'app.rollout'>, view: CatalogVie
   changeRollout(command, view, context, (deployment, app) => {
     const { version } = deployment.rollout.from;
     return command.action === 'abort' && readVersion(view, app, version) === undefined
-      ? refuse('conflict', msg('apps.previous-version-missing', { version }))
+      ? refuse('conflict', msg('apps.previous-version-missing', { version: nameVersion(view, app, version) }))
       : act(command.action, deployment, context);
   });
 
@@ -124,9 +125,11 @@ function changeRollout(
     return refuse('conflict', msg('apps.no-rollout', { stack: app.stack, app: app.name, cluster: command.cluster }));
   }
   if (command.operationId !== undefined && command.operationId !== operation.id) {
-    return refuse('conflict', msg('apps.rollout-superseded', { version: deployment.version, id: operation.id }), [
-      { pointer: '/operationId', detail: msg('apps.field-current-operation', { id: operation.id }) },
-    ]);
+    return refuse(
+      'conflict',
+      msg('apps.rollout-superseded', { version: nameVersion(view, app, deployment.version), id: operation.id }),
+      [{ pointer: '/operationId', detail: msg('apps.field-current-operation', { id: operation.id }) }],
+    );
   }
   const changed = change(deployment, app);
   if ('ok' in changed) return changed;

@@ -1,6 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
-import { linkTo } from '../../../store/link.ts';
 import { useOperation } from '../../../store/lists.ts';
 import { LogStream } from '../../../store/log-stream.ts';
 import { can } from '../../../store/permissions.ts';
@@ -61,9 +60,8 @@ function RunOutput({
   // A failed first deploy removes the job. Its error then has the last output.
   if (problem?.code === 'not-found' && text.length === 0) return null;
   const title = newText('releaseCommandOf', { app: releaseCommandOf });
-  const details = <a href={linkTo(['apps', source.stack, source.app], { run: source.run })}>{t('column.detail')}</a>;
   return (
-    <Panel title={title} actions={details} isFlush>
+    <Panel title={title} isFlush>
       <LogText title={title} text={text.join('\n') || detailText(problem)} />
     </Panel>
   );

@@ -70,9 +70,7 @@ export function workloadsOf(
   const byParent = Map.groupBy(stacks, ({ preview }) => (preview && names.has(preview.parent) ? preview.parent : ''));
   const previews = new Set(stacks.flatMap(({ name, preview }) => (preview ? name : [])));
   const covered = new Set([
-    ...stacks.flatMap(({ name, apps }) =>
-      apps.flatMap((app) => [app.name, app.releaseCommandJob].flatMap((app) => (app ? `${name}/${app}` : []))),
-    ),
+    ...stacks.flatMap(({ name, apps }) => apps.map((app) => `${name}/${app.name}`)),
     ...databases.map(fullName),
   ]);
   const routesOf = Map.groupBy(

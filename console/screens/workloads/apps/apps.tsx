@@ -21,6 +21,7 @@ import { SearchField } from '../../../ui/search-field.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { MainUrl } from '../../health/overview/workload-card.tsx';
 import { BulkActions, LabelFilter } from './bulk-actions.tsx';
+import { versionLabel } from './use-app-data.ts';
 
 const DatabasesPanel = lazy(async () => (await import('../../data/databases/databases-panel.tsx')).DatabasesPanel);
 const SecretsTab = lazy(async () => (await import('./secrets-tab.tsx')).SecretsTab);
@@ -130,12 +131,18 @@ function columns(routes: readonly Route[]): readonly Column<AppItem>[] {
     },
     {
       label: t('column.version'),
-      cell: ({ deployments }) =>
+      cell: ({ deployments, deploy }) =>
         deployments
-          .map(({ cluster, version }) => (cluster === 'default' ? `v${version}` : `${cluster} v${version}`))
+          .map(({ cluster, version }, index) => {
+            const label = versionLabel(version, index === 0 ? deploy : undefined);
+            return cluster === 'default' ? label : `${cluster} ${label}`;
+          })
           .join(', ') || t('app.notDeployed'),
     },
-    { label: t('column.latest'), cell: ({ latestVersion }) => (latestVersion === 0 ? '–' : `v${latestVersion}`) },
+    {
+      label: t('column.latest'),
+      cell: ({ latestVersion, deploy }) => (latestVersion === 0 || deploy ? '–' : `v${latestVersion}`),
+    },
     { label: t('column.changed'), cell: ({ updatedAt }) => <Age at={updatedAt} /> },
   ];
 }

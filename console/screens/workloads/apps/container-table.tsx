@@ -17,6 +17,7 @@ import { ContainerAddress } from '../containers/container-address.tsx';
 import { ExtraStates } from '../containers/extra-containers.tsx';
 import { RoleBadges } from '../containers/role-badges.tsx';
 import { containerMenu } from '../topology/menus.tsx';
+import { versionLabel } from './use-app-data.ts';
 
 interface ContainerTableProps {
   readonly containers: readonly Container[];
@@ -26,11 +27,7 @@ interface ContainerTableProps {
 }
 
 /** Lists containers with their status, location, usage and actions. */
-export function ContainerTable({
-  containers,
-  isOnHost = false,
-  nameOfVersion = (version) => `v${version}`,
-}: ContainerTableProps) {
+export function ContainerTable({ containers, isOnHost = false, nameOfVersion = versionLabel }: ContainerTableProps) {
   const recentUsage = useRecentUsage();
   useBackfill(
     'containers',
@@ -88,8 +85,8 @@ export function ContainerTable({
     locationColumn,
     {
       label: t('column.version'),
-      cell: ({ version, cluster }) =>
-        `${nameOfVersion(version)}${isOnHost && cluster !== 'default' ? ` · ${cluster}` : ''}`,
+      cell: ({ version, cluster, deploy }) =>
+        `${deploy ? versionLabel(version, deploy) : nameOfVersion(version)}${isOnHost && cluster !== 'default' ? ` · ${cluster}` : ''}`,
     },
     ...(isOnHost ? [sizeColumn] : []),
     {

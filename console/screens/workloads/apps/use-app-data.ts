@@ -1,3 +1,4 @@
+import type { DeployRef } from '../../../../protocol/schemas/foundation/deploy-ref.ts';
 import type { AppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
@@ -19,6 +20,12 @@ export function useCurrentVersions({ stack, name, deployments, latestVersion }: 
   return value.filter(({ number }) => numbers.includes(number));
 }
 
+/** Names a version in a list: `Deploy 7` if it stands for a deploy of its stack, and otherwise `v3`. */
+export function versionLabel(version: number, deploy?: DeployRef): string {
+  if (deploy === undefined) return `v${version}`;
+  return stackPageText(deploy.isChanged ? 'changedDeploy' : 'deploy', { number: deploy.number });
+}
+
 /**
  * Names each version of an app after the deploy of its stack that made it, such as `Deploy 7`. Any other is `v3`.
  * The versions in `compared` are read side by side, so they are named after deploys only if all of them can be.
@@ -33,10 +40,7 @@ export function useVersionName(
     const version = versions.find((each) => each.number === number);
     return version && deployOfVersion(deploys, name, version);
   };
-  return (number) => {
-    const deploy = compared.every(deployOf) && deployOf(number);
-    return deploy ? stackPageText('deploy', { number: deploy.number }) : `v${number}`;
-  };
+  return (number) => versionLabel(number, compared.every(deployOf) ? deployOf(number) : undefined);
 }
 
 /** Shows the name of one version. */

@@ -7,6 +7,7 @@ import { t } from '../../../text/text.ts';
 import { topologyText } from '../../../text/topology-text.ts';
 import { Icon } from '../../../ui/icon.tsx';
 import { openMenu } from '../../../ui/menu.tsx';
+import { versionLabel } from '../apps/use-app-data.ts';
 import { AppBox, Chips } from './app-box.tsx';
 import type { GraphNode, PlacedCard } from './graph-of.ts';
 import type { Box } from './layout.ts';
@@ -105,7 +106,7 @@ function Cluster({ card, node, onStarted }: NodeProps<'cluster'>) {
 const Version = ({ node: { version, isOld, percent } }: NodeProps<'version'>) => (
   <>
     <span>
-      <strong>v{version.number}</strong>
+      <strong>{versionLabel(version.number, version.containers[0]?.deploy)}</strong>
       {percent !== undefined && ` · ${topologyText('traffic', { percent })}`}
     </span>
     {isOld && <span class="muted">{t('topology.old')}</span>}

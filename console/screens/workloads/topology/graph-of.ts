@@ -85,9 +85,8 @@ export function cardsOf(trees: readonly AppNode[], routes: readonly Route[], sta
   const routesByApp = Map.groupBy(routes, ({ stack, app }) => `${stack}/${app}`);
   const dependencies = new Map<string, readonly string[]>();
   for (const stack of stacks)
-    for (const { name, dependsOn = [], releaseCommandJob } of sourceAppsOf(stack)) {
+    for (const { name, dependsOn = [] } of sourceAppsOf(stack)) {
       dependencies.set(`${stack.name}/${name}`, dependsOn);
-      if (releaseCommandJob) dependencies.set(`${stack.name}/${releaseCommandJob}`, []);
     }
   return trees.map((tree) => {
     const name = `${tree.app.stack}/${tree.app.name}`;

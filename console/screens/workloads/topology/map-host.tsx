@@ -7,6 +7,7 @@ import { linkTo } from '../../../store/link.ts';
 import { t } from '../../../text/text.ts';
 import { openMenu } from '../../../ui/menu.tsx';
 import { Shape } from '../../../ui/status.tsx';
+import { versionLabel } from '../apps/use-app-data.ts';
 import { appOf, type HostLanes } from './lanes-of.ts';
 import { containerMenu } from './menus.tsx';
 
@@ -115,7 +116,7 @@ const CpuBlock = ({ width, colour, isPicked }: BarProps) => (
 function Block({ container, width, colour, isPicked, hasLabel, onHover }: BlockProps) {
   const app = appOf(container);
   const { tone, label } = containerState(container);
-  const text = `${app} #${container.replica} v${container.version} · ${t(label)} · ${memoryText(container)}`;
+  const text = `${app} #${container.replica} ${versionLabel(container.version, container.deploy)} · ${t(label)} · ${memoryText(container)}`;
   return (
     <button
       type="button"

@@ -15,6 +15,6 @@ export const needs: Record<keyof typeof english, string> = {
     '被接管的应用位于 Docker 网络 {name} 中，团队的网络规则在其中不生效。请让网格管理员运行此命令，或把其他容器移出该网络。',
   'needs.existing': '{what} 使用了 {need}。{reason}',
   'needs.fallback':
-    '如果失败，{what} 会回到版本 {version}，而该版本使用了 {need}。请等待其正在运行的操作结束后重试。{reason}',
+    '如果失败，{what} 会回到之前的版本，而该版本使用了 {need}。请等待其正在运行的操作结束后重试。{reason}',
   'needs.existing-in-bin': '{what} 使用了 {need}。如要在不含它的情况下恢复堆栈，请先运行“{command}”。{reason}',
 };

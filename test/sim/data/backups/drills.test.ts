@@ -179,6 +179,30 @@ it('names the service that is unhealthy, and removes only what it has created', 
     ]);
   }));
 
+it('shows its copy nowhere, and leaves nothing of it', () =>
+  withBackups({ hosts: 1, team: 'red' }, async (site, shop) => {
+    const { mesh } = shop;
+    const { stacks } = shop.platform();
+    await site.backUp();
+    const id = await site.start();
+    await mesh.until('its containers', () =>
+      shop
+        .platform()
+        .containers({})
+        .some(({ stack }) => stack.includes('-drill-')),
+    );
+    const lists = [stacks.list(), shop.platform().containers({}), shop.platform().operations({})];
+    for (const items of lists) {
+      expect(JSON.stringify(items)).toContain('-drill-');
+      expect(JSON.stringify(stacks.present({ items }, false))).not.toMatch(/.{80}-drill-/);
+    }
+    expect(await site.ended(id)).toMatchObject({ state: 'succeeded' });
+    await mesh.advance(60_000);
+    const { catalog } = mesh.host(1).services;
+    const left = catalog.list('' as never).filter((record) => JSON.stringify(record).includes('-drill-'));
+    expect(left.map(({ key }) => key)).toEqual([`operations/${id}`]);
+  }));
+
 it('removes its copy in a paused mesh', () =>
   withBackups({ hosts: 1 }, async (site, shop) => {
     const { mesh } = shop;

@@ -89,7 +89,7 @@ const BOTH = '(web worker|worker web)';
 
 it('runs between the dependencies and the other services, and only if its service or command changes', () =>
   scenario(async ({ mesh, up, plan, runs, platform }) => {
-    expect(await plan(shop(1))).toContain('will run as the job web-release-command, after db');
+    expect(await plan(shop(1))).toContain('will run after db');
     expect(await up(shop(1))).toEqual(inOrder(`db web-release-command ${BOTH}`));
     expect(await plan(shop(1))).not.toContain('release');
     expect(await up(shop(1))).toEqual(inOrder(''));

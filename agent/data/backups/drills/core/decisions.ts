@@ -44,9 +44,6 @@ export function copyNameOf(view: CatalogView, stack: string, purpose: 'drill' | 
   return `${stack.slice(0, 24).replace(/-+$/, '')}-${purpose}-${hash.slice(0, 8)}`;
 }
 
-/** Checks whether a stack, which may be gone, has the name of a temporary fork. */
-export const isCopyName = (name: string): boolean => /-(drill|table)-[0-9a-f]{8}$/.test(name);
-
 /** Returns the stack of which an operation has made this copy, if that operation has ended. */
 export function sourceOfLeftover(view: CatalogView, copy: string): string | undefined {
   const { drill, source } = forkOf(view, copy) ?? {};

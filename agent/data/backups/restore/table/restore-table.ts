@@ -13,7 +13,7 @@ import { DRILLS_STEWARD_KEY } from '../../drills/records.ts';
 import type { RestoresApi } from '../api.ts';
 import { chooseDatabase } from '../core/tables.ts';
 import type { RestoreDeps } from '../deps.ts';
-import { drillActorOf, removeCopy, startCopy } from '../temporary-fork.ts';
+import { drillActorOf, forgetCopy, removeCopy, startCopy } from '../temporary-fork.ts';
 import { openTable } from './table-tasks.ts';
 
 /** Indexes can take hours. A second load would discard what clients have written since the first. */
@@ -26,12 +26,13 @@ export const defineTableRestore = (deps: RestoreDeps, restores: RestoresApi['res
     stewardKey: () => DRILLS_STEWARD_KEY,
     quorum: 'majority',
     actor: ({ stack = '' }) => drillActorOf(deps.records, stack),
-    plan: ({ input }) => [`prove-backup ${input.copy}`, 'copy-table', `remove-copy ${input.copy}`],
+    plan: () => ['prove-backup', 'copy-table', 'remove-copy'],
     async run(op) {
       const { copy, source } = op.input;
       const remove = (step: StepScope) => removeCopy(deps.records, step, copy);
-      op.undo(`remove-copy ${copy}`, remove);
-      await op.step(`prove-backup ${copy}`, async (step) =>
+      op.atEnd(() => forgetCopy(deps.records, copy));
+      op.undo('remove-copy', remove);
+      await op.step('prove-backup', async (step) =>
         step.join(await startCopy(deps.records, restores, step, { ...source, as: copy })),
       );
       const failure = await failureOf(op.step('copy-table', (step) => copyTable(deps, op, step), COPY));
@@ -41,7 +42,7 @@ export const defineTableRestore = (deps: RestoreDeps, restores: RestoresApi['res
         throw failure;
       }
       // The table is back, even if a user has just cancelled. The controller of drills removes a copy that stays.
-      await failureOf(op.commit().then(() => op.step(`remove-copy ${copy}`, remove)));
+      await failureOf(op.commit().then(() => op.step('remove-copy', remove)));
     },
   });
 

@@ -47,13 +47,18 @@ export function probationFailure(
   containers: readonly Observed[],
   agoMs: (atMs: number) => number,
   period?: Period,
+  isFromSource = period !== undefined,
 ): Message | undefined {
   if (probation?.version !== version || rollout !== undefined || replicas === 0) return undefined;
   const { sinceMs = agoMs(Date.parse(probation.until) - PROBATION_MS), graceMs = -Infinity } = period ?? {};
   if (sinceMs < -REPORT_DELAY_MS || sinceMs > PROBATION_MS + REPORT_DELAY_MS) return undefined;
   const counts = (afterMs: number) => afterMs >= graceMs && afterMs <= PROBATION_MS;
-  const failure = ({ name }: Observed, reason: Message) =>
-    msg('apps.crashed-after-rollout', { version, name, seconds: PROBATION_MS / 1_000, reason });
+  const failure = ({ name }: Observed, reason: Message) => {
+    const params = { name, seconds: PROBATION_MS / 1_000, reason };
+    return isFromSource
+      ? msg('apps.crashed-after-deploy', params)
+      : msg('apps.crashed-after-rollout', { ...params, version });
+  };
   for (const container of containers.filter((each) => each.version === version)) {
     const { lastCrash, phase, health } = container;
     const isNew = lastCrash && probation.earlierCrashes.every((key) => key !== crashKey(container));
