@@ -5,7 +5,7 @@ export const releaseCommands = {
   'release-commands.runs-without':
     'The release command of "{name}" gets no sidecars, init containers or per-host volumes, so it runs without {names}.',
   'release-commands.name-taken':
-    'The release command of "{name}" needs the name {job}, but another app has it. Rename or remove that app.',
+    'The release command of "{name}" needs the name {job}, but another app has that name. Rename or remove that app.',
   'release-commands.refused': 'The release command of "{name}" cannot run next to its replicas: {reason}',
   'release-commands.timeout-alone': 'The app has no release command.',
   'release-commands.logs': 'output: shoal job logs {app} --deploy {number}',

@@ -9,11 +9,15 @@ export const RELEASE_COMMAND_SUFFIX = '-release-command';
 export const isCopyName = (name: string): boolean => /-(drill|table)-[0-9a-f]{8}$/.test(name);
 
 /** Checks whether a text may have one of these names. */
-export const hasInternalName = (text: string): boolean => /-release-command|-(drill|table)-[0-9a-f]{8}/.test(text);
+export const hasInternalName = (text: string): boolean => /-release-command\b|-(drill|table)-[0-9a-f]{8}/.test(text);
 
-const COPY = /(?<![a-z0-9-])[a-z0-9-]{1,48}-(?:drill|table)-[0-9a-f]{8}([/_-]|\b)/g;
+const COPY = /(?<![a-z0-9-])[a-z0-9-]{1,48}-(?:drill|table)-[0-9a-f]{8}(\/|--?|\b)/g;
 /** Also matches the rest of the name of a replica or a container. */
-const JOB = /(?<!--skip)-release-command(?:[/-][a-z0-9]+){0,3}/g;
+const JOB = /(?<!--skip)-release-command\b(?:[/-][a-z0-9]+){0,3}/g;
+
+/** Returns the name of the temporary stack that a text has, for example in the name of its network. */
+export const copyNameIn = (text: string): string | undefined =>
+  /[a-z0-9][a-z0-9-]{0,47}-(?:drill|table)-[0-9a-f]{8}\b/.exec(text)?.[0];
 
 /**
  * Rewrites these names in a text. `shop-drill-1a2b3c4d/web` becomes `web`, and never `shop/web`, because a command in that text would

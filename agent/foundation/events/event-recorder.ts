@@ -34,8 +34,10 @@ export interface EventShares {
   hasSurplusEvents(holder: string): boolean;
 }
 
-/** Checks whether a stack or an app is one that users never see. Its deploy or its drill reports what happened. */
-export type IsInternal = (subject: Pick<Event, 'stack' | 'app'>) => boolean;
+export type EventSubject = Pick<Event, 'kind' | 'stack' | 'app'> & { readonly message: Message | string };
+
+/** Checks whether an event is about a stack or an app that users never see. Its deploy or its drill reports what happened. */
+export type IsInternal = (event: EventSubject) => boolean;
 
 export interface EventRecorderDeps {
   readonly catalog: Pick<Catalog, 'draft' | 'commit'>;

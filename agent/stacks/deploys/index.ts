@@ -18,7 +18,7 @@ import { binOperation, undeleteOperation } from './bin-operations.ts';
 import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
 import { checkReleaseCommandNotSkipped } from './check-release-command.ts';
 import { stackCommands } from './commands.ts';
-import { hideInternals, isInternal, withDeployRefs } from './core/hide-internals.ts';
+import { hideInternals, isInternalEvent, withDeployRefs } from './core/hide-internals.ts';
 import type { StackKind } from './core/operation-types.ts';
 import { asStackRun, stackOperationType } from './core/operation-types.ts';
 import { othersOf } from './core/others.ts';
@@ -121,7 +121,7 @@ export function createDeploysModule(base: DeploysModuleDeps) {
         throw new ShoalError('conflict', msg('sources.stack-not-empty', { stack }));
     },
     outputMask: (stack, message) => maskOutput(deps, stack, message),
-    internalSubjects: (subject) => isInternal(deps.records, subject),
+    internalSubjects: (event) => isInternalEvent(deps.records, event),
     timedProblemCheck: findWaitingExpiries,
     retainedImages: retainedImages(deps),
     deploy: defineStackOperation(deps, 'stack-deploy'),

@@ -1,3 +1,4 @@
+import { isCopyName, RELEASE_COMMAND_SUFFIX } from '../../../protocol/stacks/internal-names.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
@@ -35,6 +36,13 @@ export interface UsageRecorderDeps extends Pick<HostsServices, 'view' | 'hostCha
   readonly imageStorage: ImageStorage;
   readonly clock: Clock;
   readonly log: Log;
+}
+
+/** A release command counts for its app. A drill counts for the team, without a row of its own. */
+function withShownApp(span: Span): Span {
+  const { app = '', ...ofTeam } = span;
+  if (isCopyName(app.split('/')[0] ?? '')) return ofTeam;
+  return app.endsWith(RELEASE_COMMAND_SUFFIX) ? { ...span, app: app.slice(0, -RELEASE_COMMAND_SUFFIX.length) } : span;
 }
 
 /** Records the usage of all teams from the host records. Only one member, the steward of `usage`, does so at a time. */
@@ -85,7 +93,7 @@ export class UsageRecorder {
     const spans = await this.#storageSpans(nowMs - elapsedMs, nowMs);
     for (const span of this.#allSpans()) spans.push({ ...span, fromMs: Math.max(span.fromMs, nowMs - BACKFILL_MS) });
     await steward.changeRows(STEWARD_KEY, () => {
-      const { writes, refused } = addUsage(catalogViewOf(catalog), spans, nowMs);
+      const { writes, refused } = addUsage(catalogViewOf(catalog), spans.map(withShownApp), nowMs);
       for (const { team, app, rates } of refused)
         log.warn({ team, app, rates }, 'cannot record an impossible amount of usage');
       return [...writes, ...expiredUsage(catalog.keys(usageRecords.prefix()))];

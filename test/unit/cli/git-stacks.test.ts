@@ -248,7 +248,7 @@ it('keeps a rollback when settings change, lists the deploys, and asks before it
     new RegExp(`deploy 3 holds.*--head.*web +healthy +replicated +1/1 +${commit}`, 's'),
   );
   expect((await exits(0, 'stack history undo')).stdout).toMatch(
-    /4 +succeeded.*settings.*3 +succeeded.*rollback to 1.*web\n.*2 +succeeded +undone by 3 +user.*web\n/s,
+    /4 +succeeded.*settings.*3 +succeeded.*rollback to 1.*web {2}.*2 +succeeded +undone by 3 +user.*web {2}/s,
   );
   expect((await exits(0, 'app version ls undo/web')).stdout).toMatch(/STACK DEPLOY.* 2 +2 /s);
   expect((await exits(2, 'stack deploy undo')).stderr).toContain(`Commit ${bad} was rolled back`);

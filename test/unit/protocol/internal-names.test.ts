@@ -1,5 +1,5 @@
-import { type OperationId } from '../../../protocol/ids.ts';
 import { expect, it } from 'vitest';
+import type { OperationId } from '../../../protocol/ids.ts';
 import { english } from '../../../protocol/messages/english.ts';
 import { deployBehind } from '../../../protocol/stacks/deploy-history.ts';
 import { withoutInternalNames } from '../../../protocol/stacks/internal-names.ts';
@@ -9,6 +9,7 @@ it.each([
   ['shop-drill-0a1b2c3d/web exited', 'web exited'],
   ['shop-table-0a1b2c3d-db-0 exited', 'db-0 exited'],
   ['shoal stack rm shop-drill-0a1b2c3d --volumes', 'shoal stack rm (temporary copy) --volumes'],
+  ['network shop-drill-0a1b2c3d--default', 'network default'],
   ['use --skip-release-command', 'use --skip-release-command'],
 ])('rewrites %s', (text, expected) => expect(withoutInternalNames(text)).toBe(expected));
 

@@ -1,5 +1,4 @@
 import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
-import { ownerRecords } from '../../../foundation/access/records.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
@@ -43,15 +42,11 @@ export async function removeCopy(view: CatalogView, step: StepScope, stack: stri
   await step.wait(() => undefined, hasEnded, { timeoutMs: REMOVAL_MS });
 }
 
-/** Returns the writes that delete what outlasts a stack, once a copy is gone: its operations, and its team's claim to the name. */
+/** Returns the writes that delete the operations of a copy that is gone. Its name stays with its team, as its logs do. */
 export function forgetCopy(view: CatalogView, copy: string): Write[] {
   if (readStack(view, copy) !== undefined) return [];
-  const operations = view
+  return view
     .list(operationRecords.prefix())
-    .filter(({ value }) => value.state !== 'running' && stackOf(value) === copy);
-  const owner = ownerRecords.key('stack', copy);
-  return [...operations.map(({ key }) => key), ...(view.get(owner) ? [owner] : [])].map((key) => ({
-    key,
-    value: undefined,
-  }));
+    .filter(({ value }) => value.state !== 'running' && stackOf(value) === copy)
+    .map(({ key }) => ({ key, value: undefined }));
 }

@@ -1,6 +1,7 @@
 import { fromDetail, toDetail } from '../../../../protocol/messages/message.ts';
 import { isMessage } from '../../../../protocol/messages/template.ts';
 import {
+  copyNameIn,
   hasInternalName,
   isCopyName,
   RELEASE_COMMAND_SUFFIX,
@@ -9,6 +10,7 @@ import {
 } from '../../../../protocol/stacks/internal-names.ts';
 import { messageFields } from '../../../foundation/access/core/hide-config.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import type { EventSubject } from '../../../foundation/events/event-recorder.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { forkOf, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { deployRefOf, isFromSource } from '../../../workloads/apps/core/version-names.ts';
@@ -45,7 +47,7 @@ function isMarked(view: CatalogView, { stack = '', app = '' }: Subject): boolean
 }
 
 /** Checks whether a stack or an app is internal, or was before it was removed. */
-export function isInternal(view: CatalogView, subject: Subject): boolean {
+function isInternal(view: CatalogView, subject: Subject): boolean {
   const { stack, app = '' } = subject;
   if (stack === undefined) return false;
   if (isCopyName(stack) && readStack(view, stack) === undefined) return true;
@@ -53,12 +55,18 @@ export function isInternal(view: CatalogView, subject: Subject): boolean {
   return isMarked(view, subject);
 }
 
+/** Checks whether an event is about something internal. Only the message names the temporary stack of a network or of a new fork. */
+export function isInternalEvent(view: CatalogView, { kind, stack, app, message }: EventSubject): boolean {
+  const named = /^(network\.|stack\.fork)/.test(kind) ? copyNameIn(JSON.stringify(message)) : undefined;
+  return isInternal(view, { stack, app }) || isInternal(view, { stack: named });
+}
+
 /** Returns the stack and the app that an entry of a list is, or belongs to. */
 function subjectOf(item: Fields): Subject {
   const name = textOf(item.name);
   const stack = textOf(item.stack);
   // A stack, or a network that is named after it.
-  if (stack === undefined) return { stack: name?.replace(/(-(drill|table)-[0-9a-f]{8})[_-].*/, '$1') };
+  if (stack === undefined) return { stack: name && copyNameIn(name) };
   const app = 'deployments' in item ? name : (item.app ?? (isObject(item.image) && item.image.app));
   return { stack, app: textOf(app) };
 }
@@ -73,7 +81,9 @@ function isHidden(view: CatalogView, item: unknown, key: string, stack: string |
   if (!isObject(item) || key === 'children') return false;
   const subject = subjectOf(item);
   if ('auctioneer' in item) return isInternal(view, { stack: subject.stack });
-  const isHistory = 'kind' in item && ('stack' in item || item.kind === 'stack');
+  // The certificate of a route is named like `web-shop-drill-1a2b3c4d.example.com`.
+  if (item.source === 'mesh-ca') return isCopyName(textOf(item.name)?.split('.')[0] ?? '');
+  const isHistory = 'kind' in item && ('stack' in item || item.kind === 'stack' || item.kind === 'network');
   return isHistory ? isInternal(view, subject) : isMarked(view, subject);
 }
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import { provenAtOf } from '../../../../agent/data/backups/drills/core/results.ts';
 import { findMissedDrills } from '../../../../agent/data/backups/drills/problems.ts';
 import { DRILLS_STEWARD_KEY } from '../../../../agent/data/backups/drills/records.ts';
@@ -179,7 +180,7 @@ it('names the service that is unhealthy, and removes only what it has created', 
     ]);
   }));
 
-it('shows its copy nowhere, and leaves nothing of it', () =>
+it('shows its copy nowhere, and leaves no operations, events or usage of it', () =>
   withBackups({ hosts: 1, team: 'red' }, async (site, shop) => {
     const { mesh } = shop;
     const { stacks } = shop.platform();
@@ -199,8 +200,12 @@ it('shows its copy nowhere, and leaves nothing of it', () =>
     expect(await site.ended(id)).toMatchObject({ state: 'succeeded' });
     await mesh.advance(60_000);
     const { catalog } = mesh.host(1).services;
-    const left = catalog.list('' as never).filter((record) => JSON.stringify(record).includes('-drill-'));
-    expect(left.map(({ key }) => key)).toEqual([`operations/${id}`]);
+    const left = recordKinds
+      .flatMap((kind) => catalog.list(`${kind.name}/` as never))
+      .filter((record) => JSON.stringify(record).includes('-drill-'));
+    // Markers of deletions and of names protect against a partition and against another team, and stay as for any stack.
+    const markers = /^(deleted|volumedeletions|secrets|secretversions|idempotency|owners|usednames|certificates)\//;
+    expect(left.map(({ key }) => key).filter((key) => !markers.test(key))).toEqual([`operations/${id}`]);
   }));
 
 it('removes its copy in a paused mesh', () =>

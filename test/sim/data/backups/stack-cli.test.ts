@@ -42,6 +42,8 @@ it('runs drills, and shows a failure in status and doctor', async () => {
   expect(await cli('backup ls shop')).toMatch(/main.*complete.* ago/);
   expect(await cli('status')).not.toContain('drill');
   await cli('backup drill shop --off');
+  for (const command of ['event ls', 'op ls', 'network ls', 'cert ls', 'volume ls', 'stack ls', 'ps', 'backup drill shop --history'])
+    expect(await cli(command)).not.toContain('-drill-');
 });
 
 it('brings back a deleted stack with its secrets and its image', async () => {
