@@ -34,7 +34,7 @@ export interface EventShares {
   hasSurplusEvents(holder: string): boolean;
 }
 
-export type EventSubject = Pick<Event, 'kind' | 'stack' | 'app'> & { readonly message: Message | string };
+type EventSubject = Pick<Event, 'kind' | 'stack' | 'app'> & { readonly message: Message | string };
 
 /** Checks whether an event is about a stack or an app that users never see. Its deploy or its drill reports what happened. */
 export type IsInternal = (event: EventSubject) => boolean;

@@ -1,6 +1,6 @@
-import { isCopyName, RELEASE_COMMAND_SUFFIX } from '../../../protocol/stacks/internal-names.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { isCopyName, RELEASE_COMMAND_SUFFIX } from '../../../protocol/stacks/internal-names.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';

@@ -10,7 +10,6 @@ import {
 } from '../../../../protocol/stacks/internal-names.ts';
 import { messageFields } from '../../../foundation/access/core/hide-config.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import type { EventSubject } from '../../../foundation/events/event-recorder.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { forkOf, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { deployRefOf, isFromSource } from '../../../workloads/apps/core/version-names.ts';
@@ -56,7 +55,10 @@ function isInternal(view: CatalogView, subject: Subject): boolean {
 }
 
 /** Checks whether an event is about something internal. Only the message names the temporary stack of a network or of a new fork. */
-export function isInternalEvent(view: CatalogView, { kind, stack, app, message }: EventSubject): boolean {
+export function isInternalEvent(
+  view: CatalogView,
+  { kind, stack, app, message }: Subject & { readonly kind: string; readonly message: unknown },
+): boolean {
   const named = /^(network\.|stack\.fork)/.test(kind) ? copyNameIn(JSON.stringify(message)) : undefined;
   return isInternal(view, { stack, app }) || isInternal(view, { stack: named });
 }
@@ -83,7 +85,8 @@ function isHidden(view: CatalogView, item: unknown, key: string, stack: string |
   if ('auctioneer' in item) return isInternal(view, { stack: subject.stack });
   // The certificate of a route is named like `web-shop-drill-1a2b3c4d.example.com`.
   if (item.source === 'mesh-ca') return isCopyName(textOf(item.name)?.split('.')[0] ?? '');
-  const isHistory = 'kind' in item && ('stack' in item || item.kind === 'stack' || item.kind === 'network');
+  const isHistory =
+    key === 'moves' || ('kind' in item && ('stack' in item || item.kind === 'stack' || item.kind === 'network'));
   return isHistory ? isInternal(view, subject) : isMarked(view, subject);
 }
 

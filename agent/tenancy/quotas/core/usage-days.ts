@@ -22,7 +22,7 @@ export type Amounts = UsageDay['rows'][string];
 /** A time during which a team held constant resources. */
 export interface Span {
   readonly team: string;
-  /** `stack/app`. Absent for image storage. */
+  /** `stack/app`. Absent for image storage and for drills. */
   readonly app?: string;
   /** The rates are those of `STORAGE_AND_BUILDS_SHARD`. */
   readonly isStorageOrBuild?: boolean;

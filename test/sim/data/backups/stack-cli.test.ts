@@ -42,7 +42,16 @@ it('runs drills, and shows a failure in status and doctor', async () => {
   expect(await cli('backup ls shop')).toMatch(/main.*complete.* ago/);
   expect(await cli('status')).not.toContain('drill');
   await cli('backup drill shop --off');
-  for (const command of ['event ls', 'op ls', 'network ls', 'cert ls', 'volume ls', 'stack ls', 'ps', 'backup drill shop --history'])
+  for (const command of [
+    'event ls',
+    'op ls',
+    'network ls',
+    'cert ls',
+    'volume ls',
+    'stack ls',
+    'ps',
+    'backup drill shop --history',
+  ])
     expect(await cli(command)).not.toContain('-drill-');
 });
 
