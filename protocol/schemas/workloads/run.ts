@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
 import { AppName, ContainerIdSchema, HostIdSchema, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
+import { DeployRef } from '../foundation/deploy-ref.ts';
 import { codedDetail } from '../foundation/message.ts';
 
 export const RunId = Type.String({ pattern: '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$', description: 'Run id.' });
@@ -79,6 +80,8 @@ export const Run = Type.Object(
     createdAt: Timestamp,
     createdBy: Type.String({ maxLength: 128 }),
     finishedAt: Type.Optional(Timestamp),
+    /** Added when the API returns the run. It is not stored. */
+    deploy: Type.Optional(DeployRef),
   },
   { $id: 'Run' },
 );

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { isAppOperation, isSequential } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
+import { versionText } from '../../../../protocol/stacks/deploy-history.ts';
 import { isActive, runDurationMs } from '../../../../protocol/workloads/run-state.ts';
 import { upcomingTick } from '../../../../protocol/workloads/schedule.ts';
 import { CliError } from '../../cli-error.ts';
@@ -81,7 +82,7 @@ export function runTable(session: Session, runs: readonly Run[]): void {
     [
       { title: 'JOB', cell: (run) => `${run.stack}/${run.app}` },
       { title: 'RUN', cell: (run) => run.id },
-      { title: 'VERSION', cell: (run) => `v${run.version}` },
+      { title: 'VERSION', cell: (run) => versionText(run.version, run.deploy) },
       { title: 'STATE', cell: (run) => run.state, isState: true },
       { title: 'EXIT', cell: (run) => run.exitCode, isNumber: true },
       { title: 'ATTEMPTS', cell: (run) => run.attempts.length, isNumber: true },
@@ -173,7 +174,7 @@ async function showRun(session: Session, { wait }: { readonly wait?: true }, arg
   if (session.options.json === true) return session.json(run);
   const fields = [
     ['run', run.id],
-    ['job', `${run.stack}/${run.app} v${run.version} in ${run.cluster}`],
+    ['job', `${run.stack}/${run.app} ${versionText(run.version, run.deploy)} in ${run.cluster}`],
     ['state', run.state],
     ['exit code', run.exitCode],
     ['reason', run.detail],

@@ -22,7 +22,7 @@ import { releaseCommandJobsOf } from './release-command-jobs.ts';
 // - The catalog says what is internal, so a user cannot hide something by its name. Only the operations, events and problems of
 //   what no longer exists are recognized by name.
 // - Messages do not have those names.
-// - Apps and containers say which deploy of their stack they run.
+// - Apps, containers and runs say which deploy of their stack they run.
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -81,6 +81,7 @@ function isHidden(view: CatalogView, item: unknown, key: string, stack: string |
   }
   // A running child shows the progress of its parent, and an auction explains why a release command found no host.
   if (!isObject(item) || key === 'children') return false;
+  if (key === 'apps' && item.change === 'remove') return isInternal(view, { stack, app: textOf(item.name) });
   const subject = subjectOf(item);
   if ('auctioneer' in item) return isInternal(view, { stack: subject.stack });
   // The certificate of a route is named like `web-shop-drill-1a2b3c4d.example.com`.
@@ -134,7 +135,7 @@ function hide(view: CatalogView, value: unknown, key: string, outerStack?: strin
 export const hideInternals = (view: CatalogView, body: unknown): unknown =>
   hasInternalName(JSON.stringify(body) ?? '') ? hide(view, body, '') : body;
 
-/** Adds the deploy to an app or a container, or to each one in a list. */
+/** Adds the deploy to an app, a container or a run, or to each one in a list. */
 export function withDeployRefs(view: CatalogView, body: unknown): unknown {
   if (!isObject(body)) return body;
   if (Array.isArray(body.items)) return { ...body, items: body.items.map((item) => withDeployRefs(view, item)) };
@@ -143,7 +144,7 @@ export function withDeployRefs(view: CatalogView, body: unknown): unknown {
   if ('auctioneer' in body && isFromSource(view, { stack: String(stack), name: String(app) }))
     return { ...body, version: undefined };
   const isApp = Array.isArray(deployments) && 'health' in body;
-  if (typeof stack !== 'string' || !(isApp || 'hostStatus' in body)) return body;
+  if (typeof stack !== 'string' || !(isApp || 'hostStatus' in body || 'attempts' in body)) return body;
   const name = textOf(isApp ? body.name : app);
   const version: unknown = isApp ? deployments[0]?.version : body.version;
   const deploy = name !== undefined && typeof version === 'number' && deployRefOf(view, { stack, name }, version);
