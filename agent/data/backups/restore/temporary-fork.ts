@@ -1,10 +1,12 @@
 import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
+import { stackOf } from '../../../foundation/operations/core/locks.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
 import { DRILL_ACTOR_ID } from '../../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
-import { deployStateOf, forkOf } from '../../../workloads/apps/core/stacks.ts';
+import { deployStateOf, forkOf, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { forkActorOf } from '../../forks/core/forks.ts';
 import type { RestoresApi } from './api.ts';
 
@@ -38,4 +40,13 @@ export async function removeCopy(view: CatalogView, step: StepScope, stack: stri
   if (!isGone()) await step.send({ kind: 'stack.delete', stack, volumes: true }, { actor: drillAdmin });
   const hasEnded = () => isGone() || runningOperationOf(view, stack) === undefined;
   await step.wait(() => undefined, hasEnded, { timeoutMs: REMOVAL_MS });
+}
+
+/** Returns the writes that delete the operations of a copy that is gone. Its name stays with its team, as its logs do. */
+export function forgetCopy(view: CatalogView, copy: string): Write[] {
+  if (readStack(view, copy) !== undefined) return [];
+  return view
+    .list(operationRecords.prefix())
+    .filter(({ value }) => value.state !== 'running' && stackOf(value) === copy)
+    .map(({ key }) => ({ key, value: undefined }));
 }
