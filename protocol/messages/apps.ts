@@ -65,6 +65,7 @@ export const apps = {
   'apps.failed-without-reason': 'failed for an unknown reason',
   'apps.dry-run-timed-out': 'The dry run timed out. Try again.',
   'apps.capacity-app-not-found': 'App "{stack}/{app}" does not exist or has no versions.',
+  'apps.memory-needs-version': 'With memoryLimitBytes, name a version in keepImageOf, and send no spec.',
   'apps.capacity-size-required': 'Specify the size of a replica: either memoryBytes or an app.',
 
   // Operations

@@ -44,4 +44,28 @@ export const problems = {
   'problems.replication': 'Cannot replicate {image}',
   'problems.channel-failing': 'Alerts do not reach the channel {name}',
   'problems.check-failed': 'A check has failed, so the list of problems may be incomplete',
+  'problems.still-runs': 'The stack still runs deploy {number}',
+  'problems.runs-again': 'Deploy {number} runs again',
+  'problems.not-rolled-back': 'The stack keeps the changes of this deploy',
+  'problems.partly-deployed': 'The stack is only partly deployed',
+  'problems.nothing-deployed': 'No deploy of the stack is live',
+  'problems.app-runs': 'The app runs version {version}',
+  'problems.fix-and-deploy': 'Correct what the error names, and deploy again',
+  'problems.fix-and-push': 'Correct what the error names, and push a new commit',
+  'problems.fix-app': 'Correct what the output of the app names, or roll back to a version that worked',
+  'problems.fix-target': 'Make the backup target reachable, or correct its address and keys',
+  'problems.fix-backup': 'Correct what the error names, and take a backup',
+  'problems.start-host': 'Start the host, or repair its network. It rejoins by itself, with its data',
+  'problems.use-port': 'Change the port of the route or the health check to {ports}, and deploy again',
+  'problems.free-memory':
+    'Free some memory on its host, or reserve memory for the app so that it gets a host with room',
+  'problems.raise-memory': 'Raise its memory limit to {size}',
+  'problems.raise-memory-in-file':
+    'Set "mem_limit: {size}" for the service "{name}" in the Compose file, and deploy again',
+  'problems.deploy-with-memory': 'Deploy it again with a memory limit of {size}',
+  'problems.restore-if-damaged':
+    'Only if the release command of "{name}" has damaged the data, restore the backup from before it. That discards all newer writes',
+  'problems.remove-if-lost': 'Only if {host} is lost for good, remove it. That discards its volumes',
+  'problems.remove-old-containers':
+    'If you no longer need the old containers, remove them. That discards what they wrote outside volumes, and the adoption can no longer be undone',
 } as const;

@@ -20,7 +20,8 @@ export const releaseCommands = {
     'It ran before {names} started. If it needs one of them, add that to depends_on of "{name}".',
   'release-commands.full-output': 'Read all its output with: shoal job logs {job} {id}',
   'release-commands.restore':
-    'To restore the data from before the release command of "{name}", run: shoal restore {stack} --backup {id}',
+    'Only if the release command of "{name}" has damaged the data, restore the backup from before it, which discards all newer writes: shoal restore {stack} --backup {id}',
+  'release-commands.kept': 'The data keeps the changes of the release command of "{name}", which has succeeded.',
   'release-commands.would-skip':
     'A new image of {stack}/{name} needs the release command of "{app}", which runs only when the stack is deployed. Deploy the new image with shoal stack deploy {stack}, or let the stack follow its git repository. To change the image without the command, use shoal upgrade --skip-release-command.',
   'release-commands.backup-planned':

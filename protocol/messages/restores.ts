@@ -41,8 +41,10 @@ export const restores = {
     'The current data could not be backed up. {reason} To restore without that backup, add --no-undo.',
   'restores.switched': 'All volumes have the restored data.',
   'restores.undo': 'To undo the restore, run: shoal restore {stack} --backup {backup}{flags}',
+  'restores.undo-partly':
+    'Only {names} had data that was backed up first. To get that data back, run: shoal restore {stack} --backup {backup}{flags}',
   'restores.undo-without-data':
-    'No volume was backed up first. To undo the restore of the apps and settings, run: shoal restore {stack} --backup {backup}{flags}',
+    'No volume was backed up first. To get back only the earlier apps and settings, run: shoal restore {stack} --backup {backup}{flags}',
   'restores.no-undo':
     'The current data of these volumes is not backed up first, so their restore cannot be undone: {names}.',
   'restores.second-history':

@@ -125,7 +125,7 @@ export const stacks = {
   'stacks.retrying': 'exited; will try again, because other apps may still be starting',
   'stacks.app-failed': 'App "{name}" failed: {reason}',
   'stacks.expiry-waiting':
-    'Stack {stack} expired more than a day ago, but is kept until these hosts are back, because a user may have cancelled the expiry there: {hosts}. If one is lost for good, remove it and lose its volumes: shoal host rm',
+    'Stack {stack} expired more than a day ago, but is kept until these hosts are back, because a user may have cancelled the expiry there: {hosts}.',
   'stacks.event-expired': 'stack {stack} has expired, and is being removed',
   'stacks.app-created': 'created',
   'stacks.app-updated': 'updated',

@@ -1,7 +1,8 @@
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
+import { stepsByKind } from '../../agent/health/problems/core/next-steps.ts';
 import { apiMessages } from '../../console/text/zh/api/index.ts';
-import { problemKinds } from '../../protocol/health/problem-kinds.ts';
+import { commandOf } from '../../protocol/health/actions.ts';
 import { english } from '../../protocol/messages/english.ts';
 import { readCli } from './cli-texts.ts';
 
@@ -68,7 +69,15 @@ describe('advice', () => {
   it.each([
     ['English', english],
     ['Chinese', apiMessages],
-    ['next steps of problem', Object.fromEntries(Object.entries(problemKinds).map(([kind, [, next]]) => [kind, next]))],
+    [
+      'next steps of problem',
+      Object.fromEntries(
+        Object.entries(stepsByKind).map(([kind, step]) => [
+          kind,
+          commandOf(step({ subject: 'NAME', stack: 'STACK', app: 'APP' })),
+        ]),
+      ),
+    ],
   ])('in the %s messages can be followed, whichever command shows them', (_, templates) => {
     const faults = Object.entries(templates).flatMap(([code, text]) => {
       const shownBy = commands.filter((each) => SHOWN_BY[code.split('.')[0] ?? '']?.test(pathOf(each)) ?? true);

@@ -7,7 +7,7 @@ export const fakeProblem = (fields: Partial<HealthProblem>): HealthProblem => ({
   subject: 'shop/web',
   since: '2026-01-01T00:00:00.000Z',
   detail: 'It has no ready replicas',
-  next: 'shoal app show shop/web',
+  next: { operation: 'getApp', params: { stack: 'shop', app: 'web' } },
   effects: [],
   ...fields,
 });

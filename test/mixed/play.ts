@@ -2,7 +2,7 @@ import { checkOldWriters } from './checks/adoptions.ts';
 import { ContainerWatch } from './checks/containers.ts';
 import { checkEmptyMesh } from './checks/exports.ts';
 import { watchMixedVersions } from './checks/mixed-versions.ts';
-import { watchOutages } from './checks/problems.ts';
+import { watchOutages, watchProblemList } from './checks/problems.ts';
 import { browseAsGuest, browseAsOutsider, checkLog } from './checks/responses.ts';
 import { RIGHTS_LOOK_MS } from './checks/rights.ts';
 import { watchQuietStacks } from './checks/settled.ts';
@@ -113,6 +113,7 @@ async function playPhases(run: Run, steps: readonly Step[], { lastPhase, onProgr
     repeat(LOOK_MS * 2, watchMixedVersions(run)),
     repeat(LOOK_MS * 10, watchQuietStacks(run)),
     repeat(LOOK_MS * 8, watchOutages(run, visitors)),
+    repeat(LOOK_MS * 10, watchProblemList(run)),
     ...(run.layout.features.includes('teams') ? watchRights() : []),
   ]);
   const playing = async () => {

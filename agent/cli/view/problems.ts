@@ -1,3 +1,4 @@
+import { commandOf } from '../../../protocol/health/actions.ts';
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
 import type { Api } from '../client/api.ts';
 import { ignoreRefusal } from '../ignore-refusal.ts';
@@ -17,14 +18,19 @@ export const fetchProblems = async (
 
 /** Lays out problems in the same way for every command. Each is followed by an empty line. */
 export function problemLines(problems: readonly HealthProblem[], paint: Paint): string[] {
-  return problems.flatMap(({ severity, kind, detail, since, evidence, effects, next, silencedUntil }) => {
+  return problems.flatMap((problem) => {
+    const { severity, kind, detail, since, evidence, effects, outcome, advice, next, lastResort, silencedUntil } =
+      problem;
     const [title = '', ...rest] = detail.split('\n');
     const more = effects.length - EFFECTS_SHOWN;
     const lines = [
       ...[...rest, ...(evidence?.detail.split('\n') ?? [])].map((line) => `| ${line}`),
       ...effects.slice(0, EFFECTS_SHOWN).map((effect) => `effect: ${effect.detail}`),
       ...(more > 0 ? [`and ${count(more, 'more effect')}`] : []),
-      `next: ${next}`,
+      ...(outcome ? [`now: ${outcome.detail}`] : []),
+      ...(advice ? [`fix: ${advice.detail}`] : []),
+      `next: ${commandOf(next)}`,
+      ...(lastResort ? [`last resort: ${lastResort.detail}: ${commandOf(lastResort.action)}`] : []),
     ];
     const facts = `(${kind}, ${formatAge(since, Date.now())} ago${silencedUntil ? `, silenced until ${silencedUntil}` : ''})`;
     return [

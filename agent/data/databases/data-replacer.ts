@@ -158,7 +158,10 @@ export class DataReplacer {
     this.#deleteVolumeAfterFailure();
     this.#replicateAfterFailure();
     this.#startAgainAfterFailure();
-    this.#oldCopyId = await op.step('confirm-switch', (step) => this.#stopServer(step), NO_TIMEOUT);
+    this.#oldCopyId = await op.step('confirm-switch', (step) => this.#stopServer(step), {
+      ...NO_TIMEOUT,
+      ...STOPS_APPS,
+    });
     await op.step('switch-data', (step) => this.#useNewData(step));
     await op.step(`start ${op.input.database}`, (step) => this.#startOnNewData(step));
   }

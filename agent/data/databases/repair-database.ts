@@ -10,6 +10,7 @@ import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
 import { defineOperation, type OperationKind } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
+import { STOPS_APPS } from '../../foundation/operations/steps.ts';
 import { currentCopy } from '../../storage/volumes/core/copies.ts';
 import { haVolumesOf, listDatabases, readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../storage/volumes/core/locations.ts';
@@ -108,12 +109,16 @@ export const repairOperation = (deps: DatabasesDeps): OperationKind =>
       await op.commit();
       if (repair.unmounted.length > 0) op.note(msg('databases.other-app-replaced', { volumes: repair.unmounted }));
       // A rollout could return to the version that does not fit.
-      await op.command(`stop ${id.name}`, {
-        kind: 'app.undeploy',
-        stack: id.stack,
-        app: id.name,
-        cluster: repair.cluster,
-      });
+      await op.command(
+        `stop ${id.name}`,
+        {
+          kind: 'app.undeploy',
+          stack: id.stack,
+          app: id.name,
+          cluster: repair.cluster,
+        },
+        STOPS_APPS,
+      );
       if (repair.leavesCluster) await op.step('delete-replicas', (step) => dissolveCluster(deps, step, id));
       await op.step(
         `start ${id.name}`,

@@ -7,7 +7,7 @@ import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, STOPS_APPS } from '../../foundation/operations/steps.ts';
 import type { StacksDeps } from '../../stacks/deploys/deps.ts';
 import { startStack, stopStack } from '../../stacks/deploys/stop-stack.ts';
 import { hasLocalData, replicaMounts } from '../../storage/volumes/core/mounts.ts';
@@ -47,10 +47,14 @@ export const defineRename = (deps: StacksDeps) =>
         const team = ownerOf(deps.records, 'stack', stack);
         if (team !== undefined) await step.send({ kind: 'owner.claim', type: 'stack', name: to, team });
       });
-      await op.step('stop-stack', async (step) => {
-        await stopStack(deps, step, stack);
-        await step.wait(msg('renames.waiting'), () => busyOperationOf(deps.records, stack) === undefined);
-      });
+      await op.step(
+        'stop-stack',
+        async (step) => {
+          await stopStack(deps, step, stack);
+          await step.wait(msg('renames.waiting'), () => busyOperationOf(deps.records, stack) === undefined);
+        },
+        STOPS_APPS,
+      );
       await op.commit();
       const failure = await failureOf(
         op.step('rename-stack', async (step) => {

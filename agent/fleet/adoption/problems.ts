@@ -12,7 +12,9 @@ export function* findAdoptionProblems({ records, view }: CheckedState): Generato
     for (const { container, at, ...restart } of readAdoptionHost(records, hostId).restarts)
       if (restart.id === id) {
         const message = msg('adoption.restarted', { container, host, stack });
-        yield { kind: 'adoption.old-container', stack, key: `${container} ${at}`, at, message };
+        const action = { operation: 'removeOldContainers', params: { stack } } as const;
+        const lastResort = { message: msg('problems.remove-old-containers'), action };
+        yield { kind: 'adoption.old-container', stack, key: `${container} ${at}`, at, message, lastResort };
       }
     if (runningOperationsOf(records).some((operation) => stackOf(operation) === stack)) continue;
     if (isKept(adoption) && !hasApps(records, stack))

@@ -1,3 +1,4 @@
+import type { LossyAction, SafeAction } from '../../../protocol/health/actions.ts';
 import type { ProblemKind } from '../../../protocol/health/problem-kinds.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
@@ -30,8 +31,16 @@ export interface Finding {
     | { readonly run: Run }
     | { readonly buildId: string }
     | undefined;
-  /** Replaces the command of its kind. */
-  readonly next?: string;
+  /** What runs now, if the message and the effects do not say that. */
+  readonly outcome?: Message | undefined;
+  /** What to change, if the next step alone does not say that. */
+  readonly advice?: Message | undefined;
+  /** Replaces the next step of its kind. */
+  readonly next?: SafeAction;
+  /** A step that can lose data. `message` says when it is needed, and what it discards. */
+  readonly lastResort?: { readonly message: Message; readonly action: LossyAction } | undefined;
+  /** The version of its app that has the problem. The default is the deployed one. */
+  readonly version?: number | undefined;
   /** The apps of its stack whose problems it explains. */
   readonly affects?: readonly string[] | undefined;
   /** When a single failure happened. Absent for a lasting condition. A failure needs a `key` that is unique in the mesh. */

@@ -2,7 +2,11 @@ import { operationName } from '../../../protocol/foundation/operation-messages.t
 import type { ProblemKind } from '../../../protocol/health/problem-kinds.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/message.ts';
-import { isSequential, type OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import {
+  type AppOperationRecord,
+  isSequential,
+  type OperationRecord,
+} from '../../../protocol/schemas/foundation/operation.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { RecordIndex } from '../catalog/record-index.ts';
 import { operationRecords } from '../catalog/records.ts';
@@ -42,16 +46,25 @@ function about(operation: OperationRecord) {
     stack: 'stack' in operation ? operation.stack : undefined,
     app: 'app' in operation ? operation.app : undefined,
     hostId: 'hostId' in operation ? operation.hostId : undefined,
-    next: `shoal op show ${operation.id}`,
+    next: { operation: 'getOperation', params: { operation: operation.id } } as const,
   };
 }
+
+/** Says what an app runs after its operation has failed. */
+function aboutApp({ stack, app, version }: AppOperationRecord, { view }: CheckedState) {
+  const serving = view.containersOf(stack, app).find(({ ready }) => ready);
+  return { version, outcome: serving && msg('problems.app-runs', { version: serving.version }) };
+}
+
+const isOfRemovedHost = (operation: OperationRecord, { view }: CheckedState): boolean =>
+  'hostId' in operation && operation.hostId !== undefined && !view.isHost(operation.hostId);
 
 /** Checks whether an operation keeps apps stopped now. Their replicas then look as if a user had stopped them. */
 function isStoppingApps(operation: OperationRecord): boolean {
   if (!isSequential(operation)) return false;
   const { kind, facts = {} } = operation;
   if (kind === 'backup') return facts.isCopyingStoppedApps === true;
-  return /^(volume-|restore$|database-upgrade|database-convert)/.test(kind) && facts.hasStoppedApps === true;
+  return facts.hasStoppedApps === true;
 }
 
 function whyStuck(operation: OperationRecord, { ageMs }: CheckedState): Message | undefined {
@@ -87,8 +100,9 @@ export function createOperationCheck(catalog: Catalog) {
           message: msg('problems.operation-failed', { operation: operationName(operation) }),
           evidence: optionalMessage(operation.problem),
           output: container && { container },
+          ...('appUid' in operation && aboutApp(operation, state)),
           at,
-          isOver: id !== latestId || state.ageMs(at) > FAILURE_LISTED_MS,
+          isOver: id !== latestId || isOfRemovedHost(operation, state) || state.ageMs(at) > FAILURE_LISTED_MS,
         };
       }
     }

@@ -11,11 +11,9 @@ import { decryptSecrets } from '../../foundation/resources/secrets.ts';
 import type { Mailer } from './channels/mailer.ts';
 import { TELEGRAM_URL, webhookFormats } from './channels/webhook-formats.ts';
 import type { Notification } from './core/incidents.ts';
-import { headlineOf, type Origin, textOf } from './core/layout.ts';
+import { headlineOf, mailTextOf, type Origin } from './core/layout.ts';
 import { readResponse } from './core/read-response.ts';
 import type { PostWebhook } from './post-webhook.ts';
-
-const MAIL_LENGTH_MAX = 50_000;
 
 interface SendFailure {
   /** Names the channel, the reason and what to change. It contains no secret. */
@@ -53,7 +51,7 @@ export function createSend(
     const allowList = allowListOf(view, 'team', team);
     const origin = originOf();
     if (format === 'email') {
-      const text = textOf(notification, origin, { max: MAIL_LENGTH_MAX });
+      const text = mailTextOf(notification, origin);
       return await mailer({ to: recipients, subject: headlineOf(notification, origin), text, allowList }, team);
     }
     const secrets = decryptSecrets(cipher, notificationChannels, channel);

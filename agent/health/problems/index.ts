@@ -29,15 +29,14 @@ export const problemsModule = {
 };
 
 /** Creates the list of problems that every view shows, and the monitor of this host. */
-export function createProblemsModule(deps: ProblemListDeps & HostMonitorDeps & Omit<PresenterDeps, 'teamOf'>) {
+export function createProblemsModule(deps: ProblemListDeps & HostMonitorDeps & Omit<PresenterDeps, 'list'>) {
   const monitor = new HostMonitor(deps);
   const list = new ProblemList(deps);
-  const { withEvidence, present, samplesOf } = createPresenter({ ...deps, teamOf: list.teamOf });
+  const { present, samples, ...forChannels } = createPresenter({ ...deps, list });
   const api: ProblemsApi & SilencesApi = {
     problems: { find: () => list.current(), present },
     silences: { list: () => activeSilences(catalogViewOf(deps.catalog), deps.clock.nowMs()) },
   };
-  const samples = () => samplesOf(list.current());
   const labels = ['kind', 'severity', 'stack', 'app', 'host'];
   const adds: Implementations<typeof problemsModule.adds> = {
     alertReport: () => monitor.report,
@@ -45,7 +44,7 @@ export function createProblemsModule(deps: ProblemListDeps & HostMonitorDeps & O
     events: createEventCheck(deps.catalog),
     problemGauge: gauge('shoal_problems', 'The problems of the whole mesh, with their effects', samples, labels),
   };
-  return { services: { problemList: list, withEvidence }, api, adds, init: () => monitor.load() };
+  return { services: { problemList: list, ...forChannels }, api, adds, init: () => monitor.load() };
 }
 
 export type ProblemsServices = ReturnType<typeof createProblemsModule>['services'];

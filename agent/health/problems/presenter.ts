@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { textMaskOf } from '../../../protocol/foundation/mask-text.ts';
 import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
-import { bySeverity } from '../../../protocol/health/problem-kinds.ts';
+import { bySeverity, type Severity } from '../../../protocol/health/problem-kinds.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
@@ -15,7 +15,7 @@ import type { MetricSample } from '../../foundation/lib/module.ts';
 import type { StacksApi } from '../../stacks/deploys/api.ts';
 import { linksOf } from '../../traffic/network/core/database-links.ts';
 import { maskCredentials } from '../diagnostics/core/mask-secrets.ts';
-import { groupByCause } from './core/causes.ts';
+import { groupByCause, severitiesOf } from './core/causes.ts';
 import type { OutputDeps } from './output-cache.ts';
 import { OutputCache } from './output-cache.ts';
 import type { FoundProblem, ProblemList } from './problem-list.ts';
@@ -28,22 +28,29 @@ export interface PresenterDeps extends OutputDeps {
   readonly platform: OutputDeps['platform'] & StacksApi;
   readonly catalog: Catalog;
   readonly dependenciesOfApp: (stack: string, app: string) => readonly string[];
-  readonly teamOf: ProblemList['teamOf'];
+  readonly list: Pick<ProblemList, 'teamOf' | 'current'>;
 }
 
 const hasOutput = ({ evidence }: FoundProblem): boolean => JSON.stringify(evidence ?? '').includes('last-output');
 
 /** Views show only the evidence of a cause, so a failed deploy without output gets that of an app that it has broken. */
-function evidenceOf(cause: FoundProblem, all: readonly FoundProblem[]): Message | undefined {
+export function evidenceOf(cause: FoundProblem, all: readonly FoundProblem[]): Message | undefined {
   const ofEffect = cause.kind === 'deploy.failed' && !hasOutput(cause) ? all.find(hasOutput)?.evidence : undefined;
   return cause.evidence && ofEffect
     ? msg('common.lines', { lines: [cause.evidence, ofEffect] })
     : (cause.evidence ?? ofEffect);
 }
 
+/** A failed deploy or a paused rollout has the next step of an app that it has left without enough memory. */
+export function stepOf(cause: FoundProblem, all: readonly FoundProblem[]): Pick<FoundProblem, 'advice' | 'next'> {
+  const hasOwn = !cause.kind.startsWith('deploy.') || cause.advice?.code === 'problems.raise-memory-in-file';
+  return (hasOwn ? undefined : all.find(({ kind }) => kind === 'app.out-of-memory')) ?? cause;
+}
+
 /** Turns problems into what users and channels get. */
 export function createPresenter(deps: PresenterDeps) {
-  const { platform, clock, teamOf } = deps;
+  const { platform, clock, list } = deps;
+  const { teamOf } = list;
   const records = catalogViewOf(deps.catalog);
   const outputs = new OutputCache(deps);
   const masks = new Map<string, (text: string) => string>();
@@ -88,15 +95,30 @@ export function createPresenter(deps: PresenterDeps) {
       .filter((name) => name !== `${stack}/${app}`),
   ];
 
-  async function present(problems: readonly FoundProblem[]): Promise<HealthProblem[]> {
+  const groupsOf = (problems: readonly FoundProblem[]) => groupByCause(problems, dependenciesOf);
+
+  /** Reads the whole list, so that a problem has the same severity for each reader, and on each page. */
+  function readSeverities(): (problem: FoundProblem) => Severity {
+    const byId = new Map([...severitiesOf(list.current(), dependenciesOf)].map(([{ id }, severity]) => [id, severity]));
+    return ({ id, severity }) => byId.get(id) ?? severity;
+  }
+
+  /** Checks whether a silence covers a problem, and returns the one that lasts longest. */
+  function readSilences() {
     const silences = activeSilences(records, clock.nowMs()).toSorted((a, b) => compareText(a.expiresAt, b.expiresAt));
-    const silenceOf = (problem: FoundProblem) =>
-      silences.findLast((silence) => covers(silence, problem, teamOf(problem)));
+    return (problem: FoundProblem) => silences.findLast((silence) => covers(silence, problem, teamOf(problem)));
+  }
+
+  async function present(problems: readonly FoundProblem[]): Promise<HealthProblem[]> {
+    const silenceOf = readSilences();
+    const severityOf = readSeverities();
     /** `all` has the problem and its effects. */
     const describe = (problem: FoundProblem, all = [problem]) => {
-      const { id, kind, subject, stack, app, hostId, hostName, operationId, since, next, message } = problem;
+      const { id, kind, subject, stack, app, hostId, hostName, operationId, since, message } = problem;
+      const { outcome, lastResort } = problem;
+      const { advice, next } = stepOf(problem, all);
       const evidence = evidenceOf(problem, all);
-      const { severity } = all.toSorted(bySeverity)[0] ?? problem;
+      const severity = severityOf(problem);
       const silencedUntil = all.every(silenceOf) ? silenceOf(problem)?.expiresAt : undefined;
       const optional = {
         stack,
@@ -106,23 +128,26 @@ export function createPresenter(deps: PresenterDeps) {
         operationId,
         silencedUntil,
         evidence: evidence && toDetail(evidence),
+        outcome: outcome && toDetail(outcome),
+        advice: advice && toDetail(advice),
+        lastResort: lastResort && { ...toDetail(lastResort.message), action: lastResort.action },
       };
       return { id, kind, severity, subject, since, ...toDetail(message), ...withoutUndefined(optional), next };
     };
-    return [...groupByCause(await withEvidence(problems), dependenciesOf)].map(([cause, all]) => ({
+    return [...groupsOf(await withEvidence(problems))].map(([cause, all]) => ({
       ...describe(cause, all),
       effects: all.flatMap((each) => (each === cause ? [] : describe(each))).sort(bySeverity),
     }));
   }
 
-  /** Returns one sample for each cause and effect. As in the list, a cause has the severity of its worst effect. */
-  const samplesOf = (problems: readonly FoundProblem[]): MetricSample[] =>
-    [...groupByCause(problems, dependenciesOf)].flatMap(([cause, all]) =>
-      all.toSorted(bySeverity).map((problem, _, [worst = problem]): MetricSample => {
-        const { kind, stack = '', app = '', hostName: host = '' } = problem;
-        return [{ kind, severity: (problem === cause ? worst : problem).severity, stack, app, host }, 1];
-      }),
-    );
+  /** Returns one sample for each cause and effect. */
+  function samples(): MetricSample[] {
+    const severityOf = readSeverities();
+    return list.current().map((problem): MetricSample => {
+      const { kind, stack = '', app = '', hostName: host = '' } = problem;
+      return [{ kind, severity: severityOf(problem), stack, app, host }, 1];
+    });
+  }
 
-  return { withEvidence, present, samplesOf };
+  return { withEvidence, groupsOf, readSilences, present, samples };
 }

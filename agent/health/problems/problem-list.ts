@@ -1,4 +1,5 @@
 import { messageOfError } from '../../../protocol/errors.ts';
+import type { SafeAction } from '../../../protocol/health/actions.ts';
 import type { Severity } from '../../../protocol/health/problem-kinds.ts';
 import { problemKinds } from '../../../protocol/health/problem-kinds.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -25,6 +26,8 @@ import { isPreviewName } from '../../stacks/deploys/core/preview-names.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
+import { readVersion } from '../../workloads/apps/core/versions.ts';
+import { nextStepOf } from './core/next-steps.ts';
 import { isTurnedOff } from './monitor/core/thresholds.ts';
 import { STEWARD_KEY, startsRecord } from './records.ts';
 
@@ -45,7 +48,7 @@ export interface FoundProblem extends Finding {
   readonly subject: string;
   readonly severity: Severity;
   readonly since: string;
-  readonly next: string;
+  readonly next: SafeAction;
   readonly hostName?: string | undefined;
 }
 
@@ -164,9 +167,15 @@ function isMuted({ kind, stack, app }: Finding, records: CatalogView): boolean {
   );
 }
 
+function versionOf({ stack, app: name, version }: Finding, records: CatalogView) {
+  const app = stack && name ? readApp(records, stack, name) : undefined;
+  const number = version ?? app?.deployments[0]?.version;
+  return app && number !== undefined ? readVersion(records, app, number) : undefined;
+}
+
 function complete(finding: Finding, { records, view, nowMs, ageMs }: CheckedState): FoundProblem {
   const { kind, key, stack, app, hostId, at } = finding;
-  const [usualSeverity, next] = problemKinds[kind];
+  const usualSeverity = problemKinds[kind];
   const hostName = hostId && view.nameOf(hostId);
   const subject = finding.subject ?? (app ? `${stack}/${app}` : (stack ?? hostName ?? 'mesh'));
   // The id of a failure survives the rename of its stack, so that it is not sent again.
@@ -183,5 +192,6 @@ function complete(finding: Finding, { records, view, nowMs, ageMs }: CheckedStat
     evidence: finding.evidence && mapFreeText(finding.evidence, () => HIDDEN),
     output: undefined,
   };
-  return { next: next.replace('{}', subject), ...finding, ...hidden, id, subject, hostName, severity, since, isOver };
+  const step = nextStepOf(finding, subject, versionOf(finding, records));
+  return { ...finding, ...step, ...hidden, id, subject, hostName, severity, since, isOver };
 }

@@ -27,7 +27,8 @@ export function* findFailedRuns({ records, ageMs }: CheckedState): Generator<Fin
       message: msg('problems.job-failed', { id, app: `${stack}/${app}` }),
       evidence: optionalMessage(run),
       output: { run },
-      next: `shoal job logs ${stack}/${app} ${id}`,
+      next: { operation: 'readRunLogs', params: { stack, app, run: id } },
+      version: run.version,
       at,
       isOver: run !== latest.get(job?.uid ?? '') || (!isRepeated && ageMs(at) > FAILURE_LISTED_MS),
     };

@@ -1,4 +1,5 @@
 import { operationName } from '../../../protocol/foundation/operation-messages.ts';
+import { findMessage, withoutMessage } from '../../../protocol/messages/find-message.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/message.ts';
 import { isSequential } from '../../../protocol/schemas/foundation/operation.ts';
@@ -11,6 +12,7 @@ import { operationRecords } from '../../foundation/catalog/records.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
 import { FAILURE_LISTED_MS } from '../../foundation/hosts/problems.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
+import type { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { isOfHead } from '../deploys/core/history.ts';
 import { deploysOf } from '../deploys/core/push-states.ts';
@@ -36,6 +38,39 @@ function describeFailed(stack: string, { number, commit, undoneBy }: DeployRecor
   return undoneBy === undefined ? failure : msg('problems.rolled-back', { failure });
 }
 
+/** Says what a stack runs after a deploy has failed. */
+function outcomeOf(
+  failed: DeployRecord,
+  deploys: readonly DeployRecord[],
+  state: ReturnType<typeof deployStateOf>,
+): Message {
+  if (state?.isIncomplete) return msg('problems.partly-deployed');
+  const live = deploys.find(({ operationId }) => operationId !== undefined && operationId === state?.retained.at(-1));
+  if (live === undefined) return msg('problems.nothing-deployed');
+  if (live === failed) return msg('problems.not-rolled-back');
+  const number = live.rollbackTo ?? live.number;
+  return live.number > failed.number ? msg('problems.runs-again', { number }) : msg('problems.still-runs', { number });
+}
+
+/** Returns what to do about a failed deploy. The restore that its error names becomes the last resort. */
+function stepsAfter(stack: string, deploy: DeployRecord): Pick<Finding, 'evidence' | 'advice' | 'next' | 'lastResort'> {
+  const error = optionalMessage(deploy);
+  const { name, id } = findMessage(error, 'release-commands.restore')?.params ?? {};
+  const isPush = deploy.commit !== undefined;
+  return {
+    evidence: error && withoutMessage(error, 'release-commands.restore'),
+    advice: isPush ? msg('problems.fix-and-push') : msg('problems.fix-and-deploy'),
+    next: { operation: isPush ? 'getGitStack' : 'deployStack', params: { stack } },
+    ...(name !== undefined &&
+      typeof id === 'string' && {
+        lastResort: {
+          message: msg('problems.restore-if-damaged', { name }),
+          action: { operation: 'restoreStack', params: { stack }, body: { backup: id } },
+        },
+      }),
+  };
+}
+
 /** Finds the deploys of stacks that have failed, or wait for a member. */
 export function* findDeployProblems({ records, ageMs }: CheckedState): Generator<Finding> {
   for (const { value: record } of records.list(stackRecords.prefix())) {
@@ -53,6 +88,7 @@ export function* findDeployProblems({ records, ageMs }: CheckedState): Generator
           kind: 'deploy.waiting',
           ...common,
           message: msg('problems.deploy-waiting', { stack, commit: shortCommit({ commit }) }),
+          next: { operation: 'getPushPlan', params: { stack, push: id } },
         };
         continue;
       }
@@ -63,6 +99,8 @@ export function* findDeployProblems({ records, ageMs }: CheckedState): Generator
         kind: 'deploy.failed',
         ...common,
         message: describeFailed(stack, deploy),
+        outcome: isRollingBack ? undefined : outcomeOf(deploy, deploys, current),
+        ...stepsAfter(stack, deploy),
         output: builds.find(({ buildId }) => records.get(buildRecords.key({ stack, id: buildId }))?.state === 'failed'),
         affects: isRunning ? deploy.apps?.map(({ name }) => name) : [],
         isIncluded: isRollingBack,
@@ -90,7 +128,9 @@ export function createFirstDeployCheck(catalog: Catalog) {
         operationId: id,
         message: msg('problems.operation-failed', { operation: operationName(latest) }),
         evidence: optionalMessage(problem),
-        next: `shoal op show ${id}`,
+        outcome: msg('problems.nothing-deployed'),
+        advice: msg('problems.fix-and-deploy'),
+        next: { operation: 'getOperation', params: { operation: id } },
         at,
       };
     }
@@ -113,7 +153,7 @@ export function* findBuildProblems({ records, ageMs }: CheckedState): Generator<
       stack,
       message,
       evidence: fromDetail(problem),
-      ...(definition && { next: `shoal build show ${subject}` }),
+      ...(definition && { next: { operation: 'getBuildDefinition', params: { stack, definition } } }),
     };
   }
   const results = records
@@ -126,7 +166,8 @@ export function* findBuildProblems({ records, ageMs }: CheckedState): Generator<
     const name = queueName(build);
     const isRepeated = build.definition !== undefined && !build.isTrial;
     const isOver = build !== latest.get(goalOf(build)) || (!isRepeated && ageMs(at) > FAILURE_LISTED_MS);
-    const common = { key: id, subject: name, stack, at, isOver, next: `shoal build logs ${name} ${id}` };
+    const next = { operation: 'readBuildLog', params: { stack, build: id } } as const;
+    const common = { key: id, subject: name, stack, at, isOver, next };
     if (build.state === 'failed') {
       const message = msg('problems.build-failed', { number, name });
       yield { kind: 'build.failed', ...common, message, evidence: optionalMessage(build), output: { buildId: id } };

@@ -26,9 +26,11 @@ export const runningRestoresOf = ({ deps, stack }: StackStep): string[] =>
 export const backupBefore = ({ extensions }: StacksDeps, operation: StackRun, app: string): string | undefined =>
   extensions.one(stackBackups).takenBy(progressOf(operation, `release-command ${app}`).operationIds);
 
-/** Names the command that undoes the release commands that have begun. Reverting a deploy does not undo them. */
+/** Says what the release commands have left, because reverting a deploy does not undo them. Only one that did not finish can have damaged the data. */
 export const restoreAdviceOf = (deps: StacksDeps, operation: StackRun): Message[] =>
   operation.input.apps.flatMap(({ name }) => {
-    const id = progressOf(operation, `release-command ${name}`).attempts > 0 && backupBefore(deps, operation, name);
+    const { attempts, state } = progressOf(operation, `release-command ${name}`);
+    const id = attempts > 0 && backupBefore(deps, operation, name);
+    if (id && state === 'done') return msg('release-commands.kept', { name });
     return id ? msg('release-commands.restore', { name, stack: operation.stack, id }) : [];
   });

@@ -10,7 +10,8 @@ const EXPIRY_WAIT_MS = 24 * 3_600_000;
 export function* findWaitingExpiries({ records, view, ageMs }: CheckedState): Generator<Finding> {
   const alive = view.aliveIds();
   const hosts = view.memberIds().flatMap((hostId) => (alive.includes(hostId) ? [] : view.nameOf(hostId)));
-  if (hosts.length === 0) return;
+  const [host] = hosts;
+  if (host === undefined) return;
   for (const { value: record } of records.list(stackRecords.prefix())) {
     const stack = record.name;
     const overdueMs = -timeToExpiryMs(records, stack, (start) => Date.parse(start) + ageMs(start));
@@ -19,7 +20,12 @@ export function* findWaitingExpiries({ records, view, ageMs }: CheckedState): Ge
       kind: 'stack.expiry-waiting',
       stack,
       message: msg('stacks.expiry-waiting', { stack, hosts }),
-      next: `shoal host rm ${hosts[0]}`,
+      advice: msg('problems.start-host'),
+      next: { operation: 'getHost', params: { host } },
+      lastResort: {
+        message: msg('problems.remove-if-lost', { host }),
+        action: { operation: 'removeHost', params: { host } },
+      },
     };
   }
 }

@@ -20,7 +20,12 @@ export function* findProxyProblems({ view }: CheckedState, { settings }: RouteTa
         evidence: fromDetail(problem),
       };
     for (const item of skipped.filter(({ kind }) => kind === 'certificate'))
-      yield { kind: 'route.skipped', subject: item.id, message: fromDetail(item), next: 'shoal cert ls' };
+      yield {
+        kind: 'route.skipped',
+        subject: item.id,
+        message: fromDetail(item),
+        next: { operation: 'listCertificates' },
+      };
   }
 }
 
@@ -28,7 +33,7 @@ export function* findProxyProblems({ view }: CheckedState, { settings }: RouteTa
 export function* findRouteProblems(routes: readonly Route[]): Generator<Finding> {
   for (const route of routes) {
     const { id, stack, app, problem, certificateWarning: certificate, warnings = [] } = route;
-    const common = { stack, app, next: `shoal route show ${id}` };
+    const common = { stack, app, next: { operation: 'listRoutes', query: { stack, app } } } as const;
     const skipped = optionalMessage(route.state === 'conflict' ? route : route.endpointWarning);
     if (problem) yield { kind: 'route.failing', stack, app, message: fromDetail(problem) };
     if (skipped) yield { kind: 'route.skipped', key: id, ...common, message: skipped };

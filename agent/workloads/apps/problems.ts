@@ -143,11 +143,13 @@ function* findOthers(
   for (const { rollout, operationId } of deployments) {
     if (rollout === undefined || !['paused', 'holding'].includes(phaseOf(rollout))) continue;
     const { paused } = rollout;
-    const common = { operationId, next: `shoal op show ${operationId}`, evidence: optionalMessage(paused) };
+    const next = { operation: 'getOperation', params: { operation: operationId } } as const;
+    const common = { operationId, next, evidence: optionalMessage(paused) };
     yield {
       kind: 'deploy.paused',
       message: msg('problems.rollout-paused', { app }),
       ...common,
+      affects: paused?.by === 'failure' ? [name] : [],
       isPlanned: paused?.by !== 'failure',
     };
   }

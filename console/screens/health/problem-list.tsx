@@ -1,7 +1,8 @@
 import { useState } from 'preact/hooks';
+import { commandOf } from '../../../protocol/health/actions.ts';
 import { bySeverity, needsAttention } from '../../../protocol/health/problem-kinds.ts';
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
-import { commandLink } from '../../format/command-link.ts';
+import { actionLink } from '../../format/action-link.ts';
 import type { Tone } from '../../format/tone.ts';
 import { linkTo } from '../../store/link.ts';
 import { useProblems } from '../../store/lists.ts';
@@ -41,7 +42,7 @@ const toneOfProblem = (problem: HealthProblem): Tone =>
   needsAttention(problem) ? (problem.severity === 'critical' ? 'bad' : 'warn') : 'idle';
 
 function ProblemItem({ problem }: { readonly problem: HealthProblem }) {
-  const { subject, severity, since, evidence, effects, silencedUntil } = problem;
+  const { subject, severity, since, evidence, effects, outcome, advice, lastResort, silencedUntil } = problem;
   const [limit, setLimit] = useState(EFFECTS_SHOWN);
   return (
     <li>
@@ -65,7 +66,10 @@ function ProblemItem({ problem }: { readonly problem: HealthProblem }) {
           </span>
         ))}
         <More count={effects.length - limit} onClick={() => setLimit(effects.length)} />
+        {outcome && <MessageText of={outcome} />}
+        {advice && <MessageText of={advice} />}
         <NextSteps problem={problem} />
+        {lastResort && <LastResort step={lastResort} />}
       </div>
     </li>
   );
@@ -73,8 +77,8 @@ function ProblemItem({ problem }: { readonly problem: HealthProblem }) {
 
 /** Offers the screen that helps with a problem, or its command if only a terminal can run it. */
 function NextSteps({ problem: { next, stack, app } }: { readonly problem: HealthProblem }) {
-  const link = commandLink(next);
-  const logs = app && commandLink(`shoal logs ${stack}/${app}`);
+  const link = actionLink(next);
+  const logs = app && actionLink({ operation: 'readAppLogs', params: { stack, app } });
   // The page of a stack, an app or a host needs no link to itself.
   const links = [link, logs && logs.href !== link?.href ? logs : undefined].filter(
     (each) => each?.href !== linkTo(route.value.parts),
@@ -92,12 +96,27 @@ function NextSteps({ problem: { next, stack, app } }: { readonly problem: Health
       {link === undefined && (
         <>
           <span class="muted">{t('overview.next')}</span>
-          <Copyable value={next} name={next} />
+          <Copyable value={commandOf(next)} name={commandOf(next)} />
         </>
       )}
     </div>
   );
 }
+
+/** A step that can lose data is a plain link, after the sentence that says what it discards. */
+function LastResort({ step }: { readonly step: NonNullable<HealthProblem['lastResort']> }) {
+  const link = actionLink(step.action);
+  return (
+    <span class="muted">
+      <MessageText of={step} />:{' '}
+      {link ? <a href={link.href}>{linkLabel(link)}</a> : <code>{commandOf(step.action)}</code>}
+    </span>
+  );
+}
+
+/** An e-mail links to a problem with `#/?problem=ID`, which then comes first. */
+const isLinked = (problem: HealthProblem): boolean =>
+  [problem, ...problem.effects].some(({ id }) => id === route.value.query.get('problem'));
 
 const More = ({ count, onClick }: { readonly count: number; readonly onClick: () => void }) =>
   count > 0 && (
@@ -120,6 +139,7 @@ export function ProblemList({ problems }: { readonly problems: readonly HealthPr
       <ul class="item-list">
         {problems
           .toSorted((a, b) => Number(needsAttention(b)) - Number(needsAttention(a)) || bySeverity(a, b))
+          .sort((a, b) => Number(isLinked(b)) - Number(isLinked(a)))
           .slice(0, limit)
           .map((problem) => (
             <ProblemItem key={problem.id} problem={problem} />

@@ -1,11 +1,14 @@
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
+import type { Client } from '../client.ts';
 import type { Doubt, Run } from '../run.ts';
 import { firstNameOf } from '../stack-names.ts';
 import { appOf, isCrashing, isTemporary } from '../test-app.ts';
+import { faultsOfList } from './problem-rules.ts';
 import type { Visitors } from './visitors.ts';
 
 /** The first alert is due after a minute. */
 const OUTAGE_MS = 45_000;
+const SKEW_MS = 60_000;
 /** What stays true after the faults: past failures and crashes, second histories, and what random users have set up wrongly. */
 const HISTORY =
   /\.failed|^(backup|standby|git|notification|dns)\.|^app\.(crash-loop|out-of-memory|missing-reference)|^deploy\.waiting|^route\.(skipped|bypassed)|^disk\.filling|^volume\.(diverged|split-brain)/;
@@ -43,6 +46,45 @@ export function watchOutages(run: Run, visitors: Visitors): () => Promise<void> 
       if (before.has(detail)) run.journal.fail('problems are true', 'outage not listed', detail);
       missed.add(detail);
     }
+  };
+}
+
+/** Lists the problems whose cause is gone, by what the same member says about apps, hosts and deploys. */
+async function outlived(admin: Client, problems: readonly HealthProblem[]): Promise<string[]> {
+  const apps = (await admin.get('listApps'))?.items;
+  const hosts = (await admin.get('listHosts'))?.items;
+  const ids: string[] = [];
+  for (const { id, kind, stack, app, hostId, since, next } of flatten(problems)) {
+    const host = hosts?.find((each) => each.id === hostId);
+    if (kind.startsWith('app.') && apps?.every((each) => each.stack !== stack || each.name !== app)) ids.push(id);
+    if (kind.startsWith('host.') && hosts !== undefined && host === undefined) ids.push(id);
+    if (kind === 'host.lost' && host?.status === 'alive') ids.push(id);
+    if (kind === 'host.cordoned' && host?.cordoned === false) ids.push(id);
+    if (stack === undefined || !('operation' in next) || next.operation !== 'deployStack') continue;
+    const deploys = await admin.list('listOperations', { query: { stack, kind: 'stack-deploy' } });
+    // The clocks of hosts differ.
+    const isLater = (createdAt: string) => Date.parse(createdAt) > Date.parse(since) + SKEW_MS;
+    if (deploys.some(({ state, createdAt }) => state === 'succeeded' && isLater(createdAt))) ids.push(id);
+  }
+  return ids;
+}
+
+/** Returns a check of the rules of the list. A problem may outlast its cause for one look, because the answers are not of one moment. */
+export function watchProblemList(run: Run): () => Promise<void> {
+  let stale = new Set<string>();
+  let turn = 0;
+  return async () => {
+    // Each member gets two looks in a row.
+    const host = run.members[Math.floor(turn++ / 2) % run.members.length];
+    if (host === undefined) return;
+    const admin = run.client('admin', host);
+    const listed = (await admin.get('listProblems'))?.items ?? [];
+    for (const { kind, detail } of faultsOfList(listed))
+      run.journal.fail('problems are true', kind, `${host}: ${detail}`);
+    const before = stale;
+    stale = new Set((listed.length > 0 ? await outlived(admin, listed) : []).map((id) => `${host} lists ${id}`));
+    for (const detail of stale)
+      if (before.has(detail)) run.journal.fail('problems are true', 'outlasts its cause', detail);
   };
 }
 

@@ -3,7 +3,6 @@ import { commandLink } from '../../../console/format/command-link.ts';
 import { messageParts } from '../../../console/format/message-parts.ts';
 import { formatField } from '../../../console/format/name.ts';
 import { translate } from '../../../console/text/zh/index.ts';
-import { problemKinds } from '../../../protocol/health/problem-kinds.ts';
 import { formatMessage, type Message, msg, toDetail, verbatim } from '../../../protocol/messages/message.ts';
 import { resourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
 
@@ -55,11 +54,6 @@ it('finds output that is short, or that was cut', () => {
   expect(show(formatMessage(short), short)).toBe('exit code 1: [output 1]');
   const { detail, codedDetail } = toDetail(msg('stacks.last-output', { output: 'x'.repeat(999) }), 200);
   expect(show(detail, codedDetail)).toMatch(/^Its last output: \[output x+\]$/);
-});
-
-it('has a screen for the next step of each problem, unless it needs a terminal', () => {
-  const steps = Object.values(problemKinds).map(([, next]) => next.replace('{}', 'shop/web'));
-  expect(steps.filter((next) => !commandLink(next) && !/^(ssh|shoal (adopt|doctor)) /.test(next))).toEqual([]);
 });
 
 it.each([

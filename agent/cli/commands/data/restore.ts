@@ -138,6 +138,8 @@ function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, table, 
   const replaced = named(true);
   const created = named(false);
   const noUndo = notices.find(({ codedDetail }) => codedDetail?.code === 'restores.no-undo');
+  // The rest is backed up first, and the restore says at its end how to get that back.
+  const noUndoNames = `the data of ${[noUndo?.codedDetail?.params.names ?? 'some volumes'].flat().join(', ')}`;
   const isKept = notices.some(({ codedDetail }) => codedDetail?.code === 'restores.second-history');
   const unlessKept = isKept ? ', unless its unreachable host returns' : '';
   const sentences = [
@@ -155,7 +157,7 @@ function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, table, 
     stoppedApps.length > 0 && `It stops and starts ${stoppedApps.join(', ')}.`,
     volumes.some(({ isReplaced }) => isReplaced) &&
       (noUndo
-        ? `You cannot undo this${isKept ? ' while that host is away' : ''}.`
+        ? `You cannot undo this for ${noUndoNames}${isKept ? ' while that host is away' : ''}.`
         : 'The current data is backed up first, so you can undo this.'),
   ];
   return printable(sentences.filter(Boolean).join('\n'));

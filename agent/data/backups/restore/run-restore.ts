@@ -249,7 +249,8 @@ class Restore {
     if (problem !== undefined) op.note(hasSwitched ? msg('restores.switched') : msg('restores.unchanged'));
     if (hasSwitched && inPlace?.undo)
       op.note(
-        msg(volumes.length > 0 && inPlace.undo.volumes.length === 0 ? 'restores.undo-without-data' : 'restores.undo', {
+        msg(undoCodeOf(volumes.length, inPlace.undo.volumes.length), {
+          names: inPlace.undo.volumes.map(({ stack, name }) => `${stack}/${name}`),
           stack: op.stack,
           backup: backupIdOf(id),
           flags: inPlace.undo.flags,
@@ -266,4 +267,10 @@ class Restore {
       value: undefined,
     }));
   }
+}
+
+/** Chooses the advice that promises no more than the backup before the restore has. */
+function undoCodeOf(restoredCount: number, backedUpCount: number) {
+  if (backedUpCount >= restoredCount) return 'restores.undo';
+  return backedUpCount === 0 ? 'restores.undo-without-data' : 'restores.undo-partly';
 }

@@ -4,6 +4,7 @@ import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { BackupSchedule } from '../../../../protocol/schemas/data/backups/schedule.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { commandCheck, commandReview } from '../../../foundation/catalog/extension-points.ts';
 import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
@@ -14,7 +15,7 @@ import { union } from '../../../stacks/deploys/core/inventory.ts';
 import { selectParts, stackDataOf } from '../../../stacks/deploys/core/stack-data.ts';
 import { stackBackups } from '../../../stacks/deploys/extension-points.ts';
 import { backupRecords } from '../../../storage/archives/records.ts';
-import { readVolume } from '../../../storage/volumes/core/copies.ts';
+import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
 import { volumeDetails } from '../../../storage/volumes/extension-points.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
@@ -120,10 +121,9 @@ export function createSchedulesModule(base: Omit<SchedulesDeps, 'records'>) {
     lastBackup(stack, name) {
       const times = byVolume.get(`${stack}/${name}`).map(({ value }) => value.takenAt);
       const lastBackupAt = times.sort().at(-1);
-      // An older backup is of a deleted volume with this name.
-      return lastBackupAt && lastBackupAt >= (readVolume(records, stack, name)?.createdAt ?? '')
-        ? { lastBackupAt }
-        : {};
+      // An older backup is of a deleted volume with this name, unless a restore has brought that volume back.
+      const createdAt = readVolume(records, stack, name)?.createdAt ?? '';
+      return lastBackupAt && (lastBackupAt >= createdAt || isRestored(records, stack, name)) ? { lastBackupAt } : {};
     },
     partsExist({ stack, only }) {
       if (stack === undefined || only === undefined) return;
@@ -134,4 +134,9 @@ export function createSchedulesModule(base: Omit<SchedulesDeps, 'records'>) {
     firstDatabase: ({ stack }) => firstVolumeNotes(deps, stack),
   };
   return { api: { backupSchedules }, adds };
+}
+
+function isRestored(records: CatalogView, stack: string, name: string): boolean {
+  const { operationId } = currentCopy(records, stack, name) ?? {};
+  return operationId !== undefined && readOperation(records, operationId)?.kind === 'restore';
 }

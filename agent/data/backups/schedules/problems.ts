@@ -28,7 +28,6 @@ export function* findOverdueBackups({ records, view }: CheckedState): Generator<
       stack,
       message: stack ? msg('schedules.overdue', { stack }) : msg('schedules.mesh-overdue'),
       evidence: fromDetail(failure),
-      ...(stack === undefined && { next: 'shoal backup create' }),
       ...downHostOf({ records, view }, stack),
     };
   }

@@ -6,7 +6,7 @@ import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
-import { failureOf } from '../../../foundation/operations/steps.ts';
+import { failureOf, STOPS_APPS } from '../../../foundation/operations/steps.ts';
 import { readVolume, volumeWrite } from '../../../storage/volumes/core/copies.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
@@ -94,14 +94,18 @@ export const adoptDatabase = (deps: DatabasesDeps, passwords: ServerPasswords): 
       };
       op.undo(`revert ${name}`, startAgain, untilItWorks);
       // A rollout could return to the old version by itself, even after the operation has ended.
-      await op.step(`stop ${name}`, async (step) => {
-        // This is part of the stop, because a server that restarted in between would leave the file outdated.
-        if ((engine === 'redis' || engine === 'valkey') && !step.hasBegun) {
-          await askSignedIn(step, appendOnlyCommandOf(engine), APPEND_ONLY_MS);
-          step.begin();
-        }
-        await step.run({ kind: 'app.undeploy', ...onApp });
-      });
+      await op.step(
+        `stop ${name}`,
+        async (step) => {
+          // This is part of the stop, because a server that restarted in between would leave the file outdated.
+          if ((engine === 'redis' || engine === 'valkey') && !step.hasBegun) {
+            await askSignedIn(step, appendOnlyCommandOf(engine), APPEND_ONLY_MS);
+            step.begin();
+          }
+          await step.run({ kind: 'app.undeploy', ...onApp });
+        },
+        STOPS_APPS,
+      );
       await op.step(`start ${name}`, async (step) => {
         const { spec: old, resolvedImage, platforms, extraImages, extraPlatforms } = oldVersion();
         const spec = adoptedSpecOf(old, await specOfEngine(engine, secret), record, options);

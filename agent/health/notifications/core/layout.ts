@@ -43,7 +43,13 @@ export function textOf(notification: Notification, origin: Origin, rules: TextRu
   const lines = [
     ...(hasHeadline ? [headlineOf(notification, origin)] : []),
     ...notification.notes.map(oneLine),
-    ...notification.incidents.map(({ kind, message }) => `• ${kind}: ${message.split('\n').map(oneLine).join(' | ')}`),
+    ...notification.incidents.map(
+      ({ kind, message }) =>
+        `• ${kind}: ${message
+          .split(/\n+(?:> )?/)
+          .map(oneLine)
+          .join(' | ')}`,
+    ),
   ];
   const link = origin.consoleUrl === undefined ? '' : `\n${origin.consoleUrl}`;
   let text = '';
@@ -55,4 +61,22 @@ export function textOf(notification: Notification, origin: Origin, rules: TextRu
     text += next;
   }
   return text + link;
+}
+
+/** Lays out a message as an e-mail, in paragraphs. Each problem has a link to itself in the console. */
+export function mailTextOf(notification: Notification, { mesh, consoleUrl }: Origin): string {
+  const { state, title, notes, incidents } = notification;
+  const isResolved = state === 'resolved';
+  const [first, ...others] = incidents.map(({ id, kind, message }) => {
+    const [headline = '', ...rest] = message.split('\n').map(oneLine);
+    // The advice for a problem that has ended would be wrong.
+    if (isResolved) return `Ended: ${headline} (${kind})`;
+    const link = consoleUrl && `\n\nOpen the problem: ${consoleUrl}/#/?problem=${encodeURIComponent(id)}`;
+    return [`${headline} (${kind})`, ...rest].join('\n') + (link ?? '');
+  });
+  // The title of a single problem only repeats its first line. That of an outage sums up the notes.
+  const isSummary = others.length > 0 || isResolved || notes.length > 1;
+  const paragraphs = isSummary ? [oneLine(title), ...notes.map(oneLine), first] : [first, ...notes.map(oneLine)];
+  const signature = [`Sent by Shoal for ${mesh}.`, consoleUrl].filter(Boolean).join('\n');
+  return [...paragraphs, ...others, signature].filter(Boolean).join('\n\n');
 }

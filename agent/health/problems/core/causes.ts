@@ -1,9 +1,10 @@
-import type { ProblemKind, Severity } from '../../../../protocol/health/problem-kinds.ts';
+import { bySeverity, type ProblemKind, type Severity } from '../../../../protocol/health/problem-kinds.ts';
 
 /** What decides whether one problem causes another. */
 interface Related {
   readonly kind: ProblemKind;
   readonly severity: Severity;
+  readonly subject?: string;
   readonly key?: string;
   readonly stack?: string | undefined;
   readonly app?: string | undefined;
@@ -29,6 +30,12 @@ const CHAINS: readonly (readonly ProblemKind[])[] = [
   ['disk.full', 'disk.filling'],
 ];
 
+/** Among the problems of one host or backup target, each of these has the first of its causes that is listed. */
+const CAUSES_OF_KIND: Readonly<Partial<Record<ProblemKind, readonly ProblemKind[]>>> = {
+  'backup.prune-failed': ['backup.damaged', 'backup.check-failed'],
+  'image.store-full': ['disk.full'],
+};
+
 export const isHostDown = ({ kind }: { readonly kind: string }): boolean =>
   ['host.lost', 'host.shut-down', 'host.agent-down', 'host.docker-down'].includes(kind);
 
@@ -43,16 +50,30 @@ export function earlierInChain<T extends Related>(all: readonly T[]): (problem: 
     );
 }
 
+/** Returns `STACK/APP` of what an app needs. */
+type Dependencies = (stack: string, app: string) => readonly string[];
+
 /**
  * Groups problems by their root cause: a host that is down, a volume, a deploy, an app that others depend on, or a crash.
  * Each problem is in exactly one group, and each key is in its own.
- *
- * @param dependenciesOf returns `STACK/APP` of what an app needs
  */
-export function groupByCause<T extends Related>(
-  all: readonly T[],
-  dependenciesOf: (stack: string, app: string) => readonly string[],
-): Map<T, T[]> {
+export function groupByCause<T extends Related>(all: readonly T[], dependenciesOf: Dependencies): Map<T, T[]> {
+  const causesOf = causesAmong(all, dependenciesOf);
+  return Map.groupBy(all, (problem) => causesOf(problem).at(-1) ?? problem);
+}
+
+/** Returns the severity of each problem, which is that of its worst effect if that is higher. */
+export function severitiesOf<T extends Related>(all: readonly T[], dependenciesOf: Dependencies): Map<T, Severity> {
+  const causesOf = causesAmong(all, dependenciesOf);
+  const severities = new Map<T, Severity>();
+  for (const problem of all.toSorted(bySeverity))
+    for (const each of [problem, ...causesOf(problem)])
+      if (!severities.has(each)) severities.set(each, problem.severity);
+  return severities;
+}
+
+/** Returns a function that lists the cause of a problem, the cause of that, and so on. */
+function causesAmong<T extends Related>(all: readonly T[], dependenciesOf: Dependencies): (problem: T) => T[] {
   const earlierOf = earlierInChain(all);
   const downHosts = new Map(all.filter(isHostDown).map((each) => [each.hostId, each]));
   const downApps = new Map(all.filter(({ kind }) => kind === 'app.down').map((each) => [placeOf(each), each]));
@@ -60,23 +81,28 @@ export function groupByCause<T extends Related>(
     all.flatMap((each) => (each.affects ?? []).map((app) => [`${each.stack}/${app}`, each])),
   );
 
+  const bySubject = new Map(all.map((each) => [`${each.kind} ${each.subject}`, each]));
+  const ofSameSubject = ({ kind, subject }: T) =>
+    CAUSES_OF_KIND[kind]?.flatMap((cause) => bySubject.get(`${cause} ${subject}`) ?? [])[0];
+
   function causeOf(problem: T): T | undefined {
     const { kind, stack, app, hostId, at } = problem;
     // A failure outlasts its cause, and may have lost data.
     if (at !== undefined || isHostDown(problem)) return undefined;
     // A full disk is no effect of a host that is down. It may be the reason.
-    const direct = (kind.startsWith('disk.') ? undefined : downHosts.get(hostId)) ?? earlierOf(problem)[0];
+    const direct =
+      (kind.startsWith('disk.') ? undefined : downHosts.get(hostId)) ?? earlierOf(problem)[0] ?? ofSameSubject(problem);
     if (direct || !stack || !app || !APP_CHAIN.includes(kind)) return direct;
     return affecting.get(placeOf(problem)) ?? dependenciesOf(stack, app).flatMap((each) => downApps.get(each) ?? [])[0];
   }
 
-  return Map.groupBy(all, (problem) => {
+  return (problem) => {
     const path = [problem];
     for (let cause = causeOf(problem); cause !== undefined; cause = causeOf(cause)) {
       // Apps that need each other have no root.
-      if (path.includes(cause)) return problem;
+      if (path.includes(cause)) return [];
       path.push(cause);
     }
-    return path.at(-1) ?? problem;
-  });
+    return path.slice(1);
+  };
 }

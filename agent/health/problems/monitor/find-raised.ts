@@ -33,7 +33,7 @@ export function* findRaised(state: CheckedState): Generator<Finding> {
         const names = { stack: app.stack, app: app.name };
         // The container that crashed may have been removed already.
         const output = evidence ? (evidence.output ?? names) : undefined;
-        yield { ...found, ...names, ...evidence, output };
+        yield { ...found, ...names, ...evidence, output, version: app.version };
       }
     }
   }

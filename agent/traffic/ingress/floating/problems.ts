@@ -20,7 +20,7 @@ export function* findFloatingProblems({ records }: CheckedState, routes: readonl
         stack,
         app,
         message,
-        next: 'shoal network floating ls',
+        next: { operation: 'getFloatingAddresses' },
       };
     }
 }

@@ -66,7 +66,8 @@ export function deployJob(
   const runId = startsRun || app.mode === 'job' ? { runId: (kept ?? run).id } : {};
   const size = 'runId' in runId ? { replicas: Number(startsRun) } : {};
   const requested = { id: run.operationId, kind: 'deploy', ...target, ...size } as const;
-  const begun = { ...newOperation(app, requested, context), ...runId };
+  const { stackOperationId } = command;
+  const begun = { ...newOperation(app, requested, context), ...runId, ...(stackOperationId && { stackOperationId }) };
   const operation = startsRun ? begun : endOperation(begun, undefined, context.nowMs);
   const all = [
     withJobDeployment(app, run, context),

@@ -1,5 +1,7 @@
 import Type from 'typebox';
+import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
@@ -28,7 +30,16 @@ export const deploymentRoutes = defineRoutes<AppsPlatform>('deployments', (api, 
       'cluster is joined if it has the same goal, and superseded otherwise. If replicas of another version are running, they are ' +
       'replaced in batches, each after the previous batch is ready. The image is resolved to a digest, which all hosts run.',
     params,
-    query: keepImageQuery,
+    query: {
+      ...keepImageQuery,
+      memoryLimitBytes: Type.Optional(
+        Type.Integer({
+          minimum: 6 * 1024 ** 2,
+          maximum: Number.MAX_SAFE_INTEGER,
+          description: 'Deploy the version that `keepImageOf` names with this memory limit. The body then has no spec.',
+        }),
+      ),
+    },
     body: DeployRequest,
     example: { spec: { image: 'nginx:alpine', memoryBytes: 256 * 1024 ** 2, env: { TZ: 'UTC' } }, replicas: 3 },
     returns: { 202: Operation },
@@ -67,7 +78,7 @@ async function commandOf(
   platform: AppsPlatform,
   request: {
     readonly params: Type.Static<typeof params>;
-    readonly query: { readonly keepImageOf?: string };
+    readonly query: { readonly keepImageOf?: string; readonly memoryLimitBytes?: number };
     readonly body: Type.Static<typeof DeployRequest>;
   },
   actor: Actor,
@@ -76,6 +87,12 @@ async function commandOf(
   const app = request.params;
   const { cluster = 'default', ...wanted } = request.body;
   const kept = versionToKeep(platform, app, request.query.keepImageOf);
+  const { memoryLimitBytes } = request.query;
+  if (memoryLimitBytes !== undefined) {
+    if (kept === undefined || wanted.spec !== undefined)
+      throw new ShoalError('invalid-request', msg('apps.memory-needs-version'));
+    wanted.spec = { ...kept.spec, memoryBytes: memoryLimitBytes };
+  }
   const resolved = await resolveSpec(platform, wanted, { actor, stack: app.stack, signal }, kept);
   return { kind: 'app.deploy', ...app, cluster, ...wanted, ...resolved };
 }

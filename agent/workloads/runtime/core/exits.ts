@@ -42,8 +42,7 @@ export function onExit(c: ManagedContainer, running: Running, exitCode: number, 
   const isByItself = exitCode === 0 ? running.signalledAtMs === undefined : !isSignalled;
   const isLast = isByItself && countExit(c, exitCode, ranMs) === 'end';
   if (!isSignalled && !(isLast && exitCode === 0)) {
-    const detail = isOomKilled ? msg('runtime.exit-oom') : msg('runtime.exit-code', { code: exitCode });
-    c.lastCrash = { atMs: ctx.nowMs, detail };
+    c.lastCrash = { atMs: ctx.nowMs, detail: describeExit(c) };
   }
   if (isLast) return [...events, ...toCompleted(c, engineId)];
 
@@ -96,12 +95,14 @@ export function onOom(c: ManagedContainer): Effect[] {
 }
 
 function exitReason(c: ManagedContainer, count: number, longestRunMs: number): Reason {
-  const exit =
-    c.lastExit?.isOomKilled === true ? outOfMemory(c) : msg('runtime.exit-code', { code: c.lastExit?.code ?? 0 });
-  const run = { exit, seconds: seconds(longestRunMs) };
+  const run = { exit: describeExit(c), seconds: seconds(longestRunMs) };
   const detail = msg('runtime.exited-repeatedly', { ...run, count });
   return { code: 'container-exited', detail };
 }
+
+/** Says how the container has last exited. A memory kill names the limit, from which a problem computes its advice. */
+export const describeExit = (c: ManagedContainer): Message =>
+  c.lastExit?.isOomKilled === true ? outOfMemory(c) : msg('runtime.exit-code', { code: c.lastExit?.code ?? 0 });
 
 function outOfMemory({ identity }: ManagedContainer): Message {
   const { memoryBytes } = identity.spec;

@@ -9,6 +9,7 @@ import {
   type Running,
   restartsWhenUnhealthy,
 } from './container.ts';
+import { describeExit } from './exits.ts';
 import { withLastCheck } from './health.ts';
 
 /** The `maxLength` of `reason.detail` in the host record. */
@@ -107,7 +108,7 @@ function statusReason(c: ManagedContainer): Status | undefined {
   if (restartReason?.code === 'host-shut-down') return restartReason;
   if (lifecycle.phase === 'completed' && restartReason !== undefined) return restartReason;
   if (lifecycle.phase === 'completed' && lastExit !== undefined && lastExit.code !== 0) {
-    const exit = lastExit.isOomKilled ? msg('runtime.exit-oom') : msg('runtime.exit-code', { code: lastExit.code });
+    const exit = describeExit(c);
     return {
       code: 'container-exited',
       detail: attempts === 0 ? exit : msg('runtime.no-restarts-left', { exit, count: attempts }),
@@ -118,7 +119,7 @@ function statusReason(c: ManagedContainer): Status | undefined {
     return { code: restartReason.code, detail: msg('runtime.will-restart', { reason: restartReason.detail }) };
   }
   if (lifecycle.phase === 'backoff' && lastExit !== undefined) {
-    const reason = lastExit.isOomKilled ? msg('runtime.exit-oom') : msg('runtime.exit-code', { code: lastExit.code });
+    const reason = describeExit(c);
     return { code: 'container-exited', detail: msg('runtime.will-restart', { reason }) };
   }
   return undefined;

@@ -129,13 +129,16 @@ interface FromVersionProps extends FromLatestProps {
 
 function FromVersion({ cluster, number, size, ...props }: FromVersionProps) {
   const result = useOnce('getVersion', { params: { ...props, number } });
+  // The next step of a problem names a higher limit.
+  const memoryBytes = Number(route.value.query.get('memoryLimitBytes'));
+  const raised = memoryBytes > 0 && { memoryBytes };
   return (
     <ResourceView of={result}>
       {({ spec }) => (
         <DeployForm
           title={t('deploy.from', { version: number })}
           {...props}
-          request={{ ...size, spec, ...(cluster === 'default' ? {} : { cluster }) }}
+          request={{ ...size, spec: { ...spec, ...raised }, ...(cluster === 'default' ? {} : { cluster }) }}
           version={number}
         />
       )}

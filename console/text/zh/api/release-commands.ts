@@ -14,7 +14,9 @@ export const releaseCommands = {
   'release-commands.timed-out': '如果需要更多时间，请在 x-shoal 中设置 releaseCommandTimeout。',
   'release-commands.undeclared': '命令运行时 {names} 尚未启动。如果需要其中的应用，请将其加入“{name}”的 depends_on。',
   'release-commands.full-output': '查看完整输出：shoal job logs {job} {id}',
-  'release-commands.restore': '如需恢复“{name}”的发布命令运行之前的数据，请运行：shoal restore {stack} --backup {id}',
+  'release-commands.restore':
+    '仅当“{name}”的发布命令损坏了数据时，才恢复它之前的备份，这会丢弃之后的所有写入：shoal restore {stack} --backup {id}',
+  'release-commands.kept': '“{name}”的发布命令已成功，数据保留了它的更改。',
   'release-commands.would-skip':
     '{stack}/{name} 的新镜像需要“{app}”的发布命令，该命令只在部署堆栈时运行。请用 shoal stack deploy {stack} 部署新镜像，或让堆栈跟随其 git 仓库。如需更换镜像而不运行该命令，请使用 shoal upgrade --skip-release-command。',
   'release-commands.backup-planned': '数据将在“{name}”的发布命令之前备份，其应用最多暂停 {seconds} 秒。',

@@ -34,8 +34,10 @@ export const restores = {
   'restores.not-kept': '无法备份当前数据。{reason} 如需在没有该备份的情况下恢复，请添加 --no-undo。',
   'restores.switched': '所有卷都已是恢复的数据。',
   'restores.undo': '如需撤销恢复，请运行：shoal restore {stack} --backup {backup}{flags}',
+  'restores.undo-partly':
+    '事先只备份了 {names} 的数据。如需取回这些数据，请运行：shoal restore {stack} --backup {backup}{flags}',
   'restores.undo-without-data':
-    '事先没有备份任何卷。如需撤销对应用和设置的恢复，请运行：shoal restore {stack} --backup {backup}{flags}',
+    '事先没有备份任何卷。如需只取回之前的应用和设置，请运行：shoal restore {stack} --backup {backup}{flags}',
   'restores.no-undo': '不会先备份这些卷的当前数据，因此无法撤销其恢复：{names}。',
   'restores.second-history':
     '这些卷的主机不可达：{names}。如果该主机恢复，其数据会作为旧拷贝保留，可用 `shoal volume switch` 切换回去。',

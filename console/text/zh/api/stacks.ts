@@ -101,7 +101,7 @@ export const stacks = {
   'stacks.retrying': '已退出；其他应用可能仍在启动，将重试',
   'stacks.app-failed': '应用“{name}”失败：{reason}',
   'stacks.expiry-waiting':
-    '堆栈 {stack} 已到期超过一天，但会保留到这些主机恢复为止，因为用户可能已在那里取消到期：{hosts}。若主机已永久丢失，可将其移除（其卷将丢失）：shoal host rm',
+    '堆栈 {stack} 已到期超过一天，但会保留到这些主机恢复为止，因为用户可能已在那里取消到期：{hosts}。',
   'stacks.event-expired': '堆栈 {stack} 已到期，正在移除',
   'stacks.app-created': '已创建',
   'stacks.app-updated': '已更新',

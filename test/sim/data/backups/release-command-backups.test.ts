@@ -57,7 +57,9 @@ it('goes on and reports a problem if the backup fails or is slow, unless the bac
     expect(problem?.detail).not.toContain('shoal restore');
     expect(mesh.host(1).platform.runs({ stack: 'shop' })).toHaveLength(1);
     expect(await deploy('echo 1')).toMatchObject(wentOn);
-    expect(schedule.problems()).toMatchObject([{ kind: 'backup.overdue', next: 'shoal backup create shop' }]);
+    expect(schedule.problems()).toMatchObject([
+      { kind: 'backup.overdue', next: { operation: 'createBackup', body: { stack: 'shop' } } },
+    ]);
     volumeFiles.freeBytes = freeBytes;
     await deployed(mesh, 1, { kind: 'backup.create', stack: 'shop' });
     await mesh.until('the end of the problem', () => schedule.problems().length === 0);

@@ -47,6 +47,8 @@ it('lists a lost host and its effects as one problem, with one start time on all
     const listed = await listFor(mesh);
     expect(outline(listed)).toEqual(['host.lost app.down volume.unavailable']);
     expect(outline(await listFor(mesh, member('developer')))).toEqual(['volume.unavailable app.down']);
+    const [ofTeam] = await listFor(mesh, member('developer'));
+    expect(listed[0]?.effects.find(({ id }) => id === ofTeam?.id)?.severity).toBe(ofTeam?.severity);
     expect(await listFor(mesh, member('developer', 'blue'))).toEqual([]);
     expect(await mesh.host(2).platform.metrics()).toContain(
       'shoal_problems{kind="app.down",severity="critical",stack="team",app="db",host="h4"} 1',

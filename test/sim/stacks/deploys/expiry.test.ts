@@ -77,7 +77,11 @@ it('reports an expiry that has waited for a day, and expires when the absent hos
     mesh.clock.sleep(24 * 3_600_000);
     await mesh.until('a problem', () => problems().length > 0);
     expect(problems()).toMatchObject([
-      { subject: 'shop', next: 'shoal host rm h3', message: { params: { hosts: ['h3'] } } },
+      {
+        subject: 'shop',
+        lastResort: { action: { operation: 'removeHost', params: { host: 'h3' } } },
+        message: { params: { hosts: ['h3'] } },
+      },
     ]);
 
     await mesh.run(1, { kind: 'host.remove', hostId: mesh.host(3).id, force: true });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Outgoing, webhookFormats } from '../../../../agent/health/notifications/channels/webhook-formats.ts';
 import type { Notification } from '../../../../agent/health/notifications/core/incidents.ts';
+import { mailTextOf } from '../../../../agent/health/notifications/core/layout.ts';
 import { readResponse } from '../../../../agent/health/notifications/core/read-response.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
 import { notificationChannels } from '../../../../protocol/schemas/health/notification.ts';
@@ -164,3 +165,16 @@ it.each<[Format, number, string, string | undefined, string | undefined, number?
     expect(failure?.retryAfterMs).toBe(retryAfterMs);
   },
 );
+
+it('writes an e-mail in paragraphs, with the name of the mesh and a link to the problem', () => {
+  const message = 'web is down\n\n> exit code 1\n\nNext: shoal logs shop/web';
+  const incidents = [{ id: 'app.down/shop/web', kind: 'app.down', message }];
+  const notification = { id: '1', state: 'firing', title: 'web is down', incidents, notes: [] } as const;
+  expect(mailTextOf(notification, { mesh: 'shoal.example.com', consoleUrl: CONSOLE }).split('\n\n')).toEqual([
+    'web is down (app.down)',
+    '> exit code 1',
+    'Next: shoal logs shop/web',
+    `Open the problem: ${CONSOLE}/#/?problem=app.down%2Fshop%2Fweb`,
+    `Sent by Shoal for shoal.example.com.\n${CONSOLE}`,
+  ]);
+});

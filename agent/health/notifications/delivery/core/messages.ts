@@ -7,7 +7,7 @@ import { clip } from './queue.ts';
 import { hasEnded, isFailure, type Situation } from './situation.ts';
 
 const TITLE_LENGTH = 160;
-const MESSAGE_LENGTH = 1_200;
+export const MESSAGE_LENGTH = 1_200;
 const NOTE_LENGTH = 400;
 const NAMES_SHOWN = 5;
 

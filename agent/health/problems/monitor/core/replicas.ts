@@ -53,7 +53,7 @@ function readingOf(kind: Reading['alert']['kind'], level: Level, container: Cont
 /** Judges a replica that has just crashed. */
 export function crashReading({ container, timesMs, reason }: Crashes, app: App | undefined, host: string): Reading {
   const params = { app: `${container.stack}/${container.app}`, host, count: timesMs.length, reason };
-  if (reason.code === 'runtime.exit-oom' && app?.alerts?.memoryPercent !== 'off')
+  if (reason.code.startsWith('runtime.exit-oom') && app?.alerts?.memoryPercent !== 'off')
     return readingOf('app.out-of-memory', 'high', container, msg('alerts.out-of-memory', params));
   const level = timesMs.length >= thresholdOf(app, 'crashes') ? 'high' : 'elevated';
   return readingOf('app.crash-loop', level, container, msg('alerts.crash-loop', params));
