@@ -38,8 +38,8 @@ const targets: Readonly<Record<ActionOperation, Target | null>> = {
   changeHost: hostPage,
   checkDnsZone: domains,
   createBackup: (args) => (args.stack ? data(args) : backups()),
-  deploy: ({ stack, app, keepImageOf: version, memoryLimitBytes }) => ({
-    href: linkTo(['deploy'], { stack, app, version, memoryLimitBytes }),
+  deploy: ({ stack, app, keepImageOf: version, memoryLimitBytes, cluster }) => ({
+    href: linkTo(['deploy'], { stack, app, version, memoryLimitBytes, cluster }),
     label: 'link.memory',
   }),
   deployStack: ({ stack = '' }) => ({ href: linkTo(['deploy-stack', stack]), label: 'link.redeploy' }),

@@ -14,8 +14,11 @@ const safeCommands = {
   changeHost: ({ host }) => line('host uncordon', host),
   checkDnsZone: ({ name }) => line('dns check', name),
   createBackup: ({ stack }) => line('backup create', stack),
-  deploy: ({ stack, app, keepImageOf, memoryLimitBytes }) =>
-    line('deploy', pathOf(stack, app), '--from', keepImageOf, '--memory', writeBytes(Number(memoryLimitBytes))),
+  deploy: ({ stack, app, keepImageOf, memoryLimitBytes, cluster }) =>
+    line(
+      `deploy ${stack}/${app} --from ${keepImageOf} --memory ${writeBytes(Number(memoryLimitBytes))}`,
+      cluster && `--cluster ${cluster}`,
+    ),
   deployStack: ({ stack }) => line('stack deploy', stack),
   exportSupportBundle: () => 'doctor --bundle',
   getApp: ({ stack, app }) => line('app show', pathOf(stack, app)),

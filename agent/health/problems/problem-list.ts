@@ -169,8 +169,10 @@ function isMuted({ kind, stack, app }: Finding, records: CatalogView): boolean {
 
 function versionOf({ stack, app: name, version }: Finding, records: CatalogView) {
   const app = stack && name ? readApp(records, stack, name) : undefined;
-  const number = version ?? app?.deployments[0]?.version;
-  return app && number !== undefined ? readVersion(records, app, number) : undefined;
+  const deployment = app?.deployments.find((each) => each.version === version) ?? app?.deployments[0];
+  const number = version ?? deployment?.version;
+  const found = app && number !== undefined ? readVersion(records, app, number) : undefined;
+  return found && { ...found, cluster: deployment?.cluster };
 }
 
 function complete(finding: Finding, { records, view, nowMs, ageMs }: CheckedState): FoundProblem {

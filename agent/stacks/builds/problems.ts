@@ -60,7 +60,9 @@ function stepsAfter(stack: string, deploy: DeployRecord): Pick<Finding, 'evidenc
   return {
     evidence: error && withoutMessage(error, 'release-commands.restore'),
     advice: isPush ? msg('problems.fix-and-push') : msg('problems.fix-and-deploy'),
-    next: { operation: isPush ? 'getGitStack' : 'deployStack', params: { stack } },
+    next: isPush
+      ? { operation: 'getGitStack', params: { stack } }
+      : { operation: 'deployStack', params: { stack }, body: {} },
     ...(name !== undefined &&
       typeof id === 'string' && {
         lastResort: {

@@ -24,7 +24,7 @@ export function* findWaitingExpiries({ records, view, ageMs }: CheckedState): Ge
       next: { operation: 'getHost', params: { host } },
       lastResort: {
         message: msg('problems.remove-if-lost', { host }),
-        action: { operation: 'removeHost', params: { host } },
+        action: { operation: 'removeHost', params: { host }, body: {} },
       },
     };
   }

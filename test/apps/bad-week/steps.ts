@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { commandOf } from '../../../protocol/health/actions.ts';
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
 import type { DeployRecord } from '../../../protocol/schemas/stacks/deploy.ts';
 import type { Answers } from '../../cluster/fleet/install/machine.ts';
@@ -106,7 +107,8 @@ const pushMemoryLeak: Step = async (site, reader) => {
   const url = `https://${site.addressOf('h2')}:7443/v1/problems`;
   const { items } = await page<{ items: HealthProblem[] }>(site, url, '--insecure', '--oauth2-bearer', token);
   assert.equal(items.length, 1, JSON.stringify(items));
-  const [{ detail, evidence, next } = assert.fail()] = items;
+  const [{ detail, evidence, next: action } = assert.fail()] = items;
+  const next = commandOf(action);
   assert.match(detail, new RegExp(`${bad.slice(0, 7)}.*rolled back`));
   const [cause = ''] = evidence?.detail.split('\n') ?? [];
   assert.match(cause, /memory/);

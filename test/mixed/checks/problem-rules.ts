@@ -16,6 +16,8 @@ const routes = new Map(
 );
 const fits = (schema: object, value: unknown): boolean => Check({ ...schema, components: openApi.components }, value);
 
+const fitsInUrl = (schema: object, value: unknown): boolean => fits(schema, value) || fits(schema, String(value));
+
 /** Says why an action is no valid request, by the API's reference. */
 export function whyInvalid(action: ProblemAction): string | undefined {
   if (!('operation' in action)) return action.host && action.command ? undefined : 'it has no host or no command';
@@ -25,7 +27,7 @@ export function whyInvalid(action: ProblemAction): string | undefined {
     const known = route.parameters?.filter((each) => each.in === place) ?? [];
     const wrong =
       Object.keys(given).find((name) => known.every((each) => each.name !== name)) ??
-      known.find(({ name, required, schema }) => (name in given ? !fits(schema, given[name]) : required))?.name;
+      known.find(({ name, required, schema }) => (name in given ? !fitsInUrl(schema, given[name]) : required))?.name;
     if (wrong !== undefined) return `${wrong} is wrong`;
   }
   const schema = route.requestBody?.content['application/json']?.schema;

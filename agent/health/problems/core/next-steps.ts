@@ -49,10 +49,10 @@ const showVolume: Step = ({ stack, subject }) => ({
 });
 
 export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
-  'adoption.cut-off': ({ stack, app }) => ({ operation: 'restartApp', params: { stack, app } }),
+  'adoption.cut-off': ({ stack, app }) => ({ operation: 'restartApp', params: { stack, app }, body: {} }),
   'adoption.old-container': showStack,
   'adoption.proxy': onHost('shoal adopt'),
-  'adoption.unfinished': ({ stack }) => ({ operation: 'undoAdoption', params: { stack } }),
+  'adoption.unfinished': ({ stack }) => ({ operation: 'undoAdoption', params: { stack }, body: {} }),
   'app.apart': showReplicas,
   'app.crash-loop': showLogs,
   'app.degraded': showReplicas,
@@ -142,7 +142,7 @@ const adviceByKind: Readonly<Partial<Record<ProblemKind, Message>>> = {
   'host.shut-down': msg('problems.start-host'),
 };
 
-type Deployed = Pick<Version, 'number' | 'memoryLimitBytes'>;
+type Deployed = Pick<Version, 'number' | 'memoryLimitBytes'> & { readonly cluster: string | undefined };
 
 /** Returns the step for an app that needs more memory, if the problem is about one. */
 function memoryStepOf(finding: Finding, usual: SafeAction, version: Deployed | undefined): NextStep | undefined {
@@ -161,9 +161,10 @@ function memoryStepOf(finding: Finding, usual: SafeAction, version: Deployed | u
     return { next: usual, advice: msg('problems.raise-memory-in-file', { name, size }) };
   if (app === undefined || version === undefined)
     return { next: usual, advice: msg('problems.deploy-with-memory', { size }) };
+  const { cluster = 'default' } = version;
   const query = { keepImageOf: String(version.number), memoryLimitBytes };
   return {
-    next: { operation: 'deploy', params: { stack, app }, query },
+    next: { operation: 'deploy', params: { stack, app }, query, body: cluster === 'default' ? {} : { cluster } },
     advice: msg('problems.raise-memory', { size }),
   };
 }

@@ -40,7 +40,7 @@ it('sends one message for a memory kill, whose next step ends the problem', () =
     const platform = { ...mesh.host(1).platform, authenticate: async () => admin, isRevoked: () => false };
     const api = await createApi({ platform, log: silentLog });
     const url = `/v1/stacks/team/apps/web/deployments?keepImageOf=1&memoryLimitBytes=${200 * MIB}`;
-    await inject(mesh, api, { method: 'POST', url, headers: { authorization: 'Bearer token' } });
+    await inject(mesh, api, { method: 'POST', url, payload: {}, headers: { authorization: 'Bearer token' } });
     await api.close();
     await mesh.advance(MINUTE_MS);
     expect(await listFor(mesh)).toEqual([]);
@@ -68,7 +68,7 @@ it('lists a failed release command as one problem, and sends one message', () =>
   onMesh({ hosts: 1 }, async (mesh) => {
     const shop = stackOn(mesh);
     const withCommand = (code: number) => ({
-      web: `environment: { STEP: "${code}" }, x-shoal: { releaseCommand: "sh -c 'exit ${code}'" }`,
+      web: `environment: { STEP: "${code}" }, x-shoal: { releaseCommand: [sh, -c, "exit ${code}"] }`,
     });
     await shop.up(withCommand(0));
     const notified = await notifiedKinds(mesh);

@@ -100,7 +100,7 @@ it('promises no undo for a volume whose host is lost', async () => {
   expect(await cli('restore lost --no-undo --dry-run')).toContain('You cannot undo this');
   mesh.kill(3);
   await mesh.until('the loss', () => mesh.host(1).platform.volumes.list('lost')[0]?.status === 'unreachable');
-  expect(await cli('restore lost --dry-run')).toContain('You cannot undo this');
+  expect(await cli('restore lost --dry-run')).toContain('You cannot undo this for the data of lost/data');
 });
 
 it('brings back the settings of an app that was purged, and leaves those of a running one', async () => {
@@ -113,5 +113,6 @@ it('brings back the settings of an app that was purged, and leaves those of a ru
   expect(settings()?.keepVersions).toBe(4);
   await cli('stack rm notes --purge --volumes --yes');
   await cli('restore notes --yes');
+  expect(mesh.host(1).platform.volumes.list('notes')).toMatchObject([{ lastBackupAt: expect.any(String) }]);
   expect(settings()).toMatchObject({ keepVersions: 3, onHostLoss: { replace: 'never' }, description: 'Notes' });
 });
