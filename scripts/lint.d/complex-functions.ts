@@ -103,7 +103,6 @@ export const COMPLEX_FUNCTIONS: readonly string[] = [
   'agent/workloads/runtime/core/recover.ts recover',
   'agent/workloads/runtime/core/exits.ts onExit',
   'agent/workloads/runtime/core/extras.ts supervise',
-  'agent/workloads/runtime/core/report.ts statusReason',
   'agent/workloads/runtime/core/step.ts step',
   'agent/workloads/runtime/labels.ts keptSpec',
   'agent/workloads/runtime/port-waiter.ts #poll',

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { stepsByKind } from '../../agent/health/problems/core/next-steps.ts';
+import { stepsByKind } from '../../agent/health/problems/next-steps.ts';
 import { apiMessages } from '../../console/text/zh/api/index.ts';
 import { commandOf } from '../../protocol/health/actions.ts';
 import { english } from '../../protocol/messages/english.ts';

@@ -45,7 +45,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'traffic/ingress': `proxy core/awaited-ports core/bypasses core/live-routes core/proxy-state core/refuse-ingress core/route-decisions core/route-table core/route-urls
     core/route-validation core/inherited-policies core/traffic nginx-responses floating/core/range`,
   'health/diagnostics': 'core/mask-secrets',
-  'health/problems': 'core/causes problem-list silences/core/silences',
+  'health/problems': 'core/causes presenter problem-list silences/core/silences',
   'foundation/keys': 'key-ring',
   'fleet/releases': 'core/step-names',
   'inspection/logs': 'core/log-forwards log-reader routes/logs',

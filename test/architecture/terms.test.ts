@@ -34,7 +34,7 @@ it('code and docs use each term of the glossary for one thing', () => {
 
 /** The modules that perform an adoption, or that treat what was adopted differently. */
 const KNOWS_ADOPTIONS =
-  /^(cli|daemon|data\/|fleet\/adoption|foundation\/access|stacks\/deploys|storage\/volumes|tenancy\/|traffic\/ingress)/;
+  /^(cli|daemon|data\/|fleet\/adoption|foundation\/access|health\/problems|stacks\/deploys|storage\/volumes|tenancy\/|traffic\/ingress)/;
 
 // An agent *recovers* its own containers, a restored mesh *matches* them, and versions are *merged*.
 it('the agent says "adopt" only for taking over what a user has run without Shoal', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nextStepOf, stepsByKind } from '../../../agent/health/problems/core/next-steps.ts';
+import { nextStepOf, stepsByKind } from '../../../agent/health/problems/next-steps.ts';
 import { actionLink } from '../../../console/format/action-link.ts';
 import { commandOf } from '../../../protocol/health/actions.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';

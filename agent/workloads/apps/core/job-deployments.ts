@@ -1,3 +1,4 @@
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { operationKindName } from '../../../../protocol/foundation/operation-messages.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
@@ -66,8 +67,7 @@ export function deployJob(
   const runId = startsRun || app.mode === 'job' ? { runId: (kept ?? run).id } : {};
   const size = 'runId' in runId ? { replicas: Number(startsRun) } : {};
   const requested = { id: run.operationId, kind: 'deploy', ...target, ...size } as const;
-  const { stackOperationId } = command;
-  const begun = { ...newOperation(app, requested, context), ...runId, ...(stackOperationId && { stackOperationId }) };
+  const begun = { ...newOperation(app, requested, context), ...runId, ...withoutUndefined({ stackOperationId: command.stackOperationId }) };
   const operation = startsRun ? begun : endOperation(begun, undefined, context.nowMs);
   const all = [
     withJobDeployment(app, run, context),

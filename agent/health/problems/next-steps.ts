@@ -1,12 +1,12 @@
 // Chooses the next step of a problem. A known cause comes first, then the step that its check has chosen, and then that of its kind.
 
-import type { SafeAction } from '../../../../protocol/health/actions.ts';
-import type { ProblemKind } from '../../../../protocol/health/problem-kinds.ts';
-import { findMessage } from '../../../../protocol/messages/find-message.ts';
-import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
-import { writeBytes } from '../../../../protocol/units.ts';
-import type { Finding } from '../../../foundation/hosts/extension-points.ts';
+import type { SafeAction } from '../../../protocol/health/actions.ts';
+import type { ProblemKind } from '../../../protocol/health/problem-kinds.ts';
+import { findMessage } from '../../../protocol/messages/find-message.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { Version } from '../../../protocol/schemas/workloads/version.ts';
+import { writeBytes } from '../../../protocol/units.ts';
+import type { Finding } from '../../foundation/hosts/extension-points.ts';
 
 const MIB = 1024 ** 2;
 /** Twice a tiny limit is still too little for most programs. */
