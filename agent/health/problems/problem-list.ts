@@ -27,8 +27,8 @@ import { readApp } from '../../workloads/apps/core/apps.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
-import { nextStepOf } from './next-steps.ts';
 import { isTurnedOff } from './monitor/core/thresholds.ts';
+import { nextStepOf } from './next-steps.ts';
 import { STEWARD_KEY, startsRecord } from './records.ts';
 
 /** How long a result serves requests if nothing changes. */

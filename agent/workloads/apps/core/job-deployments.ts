@@ -1,5 +1,5 @@
-import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { operationKindName } from '../../../../protocol/foundation/operation-messages.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
@@ -67,7 +67,11 @@ export function deployJob(
   const runId = startsRun || app.mode === 'job' ? { runId: (kept ?? run).id } : {};
   const size = 'runId' in runId ? { replicas: Number(startsRun) } : {};
   const requested = { id: run.operationId, kind: 'deploy', ...target, ...size } as const;
-  const begun = { ...newOperation(app, requested, context), ...runId, ...withoutUndefined({ stackOperationId: command.stackOperationId }) };
+  const begun = {
+    ...newOperation(app, requested, context),
+    ...runId,
+    ...withoutUndefined({ stackOperationId: command.stackOperationId }),
+  };
   const operation = startsRun ? begun : endOperation(begun, undefined, context.nowMs);
   const all = [
     withJobDeployment(app, run, context),
