@@ -152,9 +152,11 @@ function* runCheck(check: ProblemCheck, state: CheckedState): Generator<Finding>
   }
 }
 
-/** Nothing runs in a stopped stack, so its only problem can be that it cannot leave the bin. */
+/** Nothing runs in a stopped stack, so its only problem can be that it stays stopped: it cannot leave the bin, or its rename is stuck. */
 const isHiddenByStop = ({ kind, stack }: Finding, records: CatalogView): boolean =>
-  stack !== undefined && isStackStopped(records, stack) && kind !== 'stack.expiry-waiting';
+  stack !== undefined &&
+  isStackStopped(records, stack) &&
+  !['stack.expiry-waiting', 'maintenance.stuck'].includes(kind);
 
 /** Checks whether users want no alert for a problem. A broken pull request or fork concerns only its author. */
 function isMuted({ kind, stack, app }: Finding, records: CatalogView): boolean {
