@@ -1,18 +1,38 @@
 import { isMessage, type Message } from '../../protocol/messages/template.ts';
+import { type CommandLink, commandLink } from './command-link.ts';
 
 /** A piece of a message. `code` is a command or an error of another program, and `output` is what a container wrote. */
 export type MessagePart =
   | { readonly type: 'text' | 'code' | 'output'; readonly text: string }
   /** `text` is the word before the ID, such as "operation". */
-  | { readonly type: 'id'; readonly text: string; readonly id: string };
+  | { readonly type: 'id'; readonly text: string; readonly id: string }
+  | { readonly type: 'link'; readonly text: string; readonly link: CommandLink };
 
 /** Without quotes, a command ends at punctuation or at a word that continues the sentence. */
 const ARGUMENT = /(?: (?!(?:and|or|then|to|on|with|instead|does|if|directly)\b(?!-))[\w/=@.:-]*[\w/=-])/.source;
 const COMMAND = `[\`"'“](?<quoted>shoal [^\`"'”\\n]+)[\`"'”]|(?<![\\w/-])(?<bare>shoal${ARGUMENT}+)`;
 const ID = /(?<![A-Za-z])(?<noun>[A-Za-z]+|\p{sc=Han}{1,2}) (?<id>[a-z]{2,3}_[\dA-Z]{26})\b/u.source;
 const TOKEN = new RegExp(`${COMMAND}|${ID}`, 'gu');
+/** The words that announce a command at the end of a sentence. They do not fit a link. */
+const LEAD_IN = /(,? with:?|, run:?|, use:?) $/;
 /** A long text is cut in different places in a message and in its parameter, so only its start is searched. */
 const START_LENGTH = 40;
+
+/** A command is run, but a link is used. */
+const beforeLink = (text: string): string =>
+  text
+    .replace(/\brun(?=:? $)/, 'use')
+    .replace(/\bRun(?=:? $)/, 'Use')
+    .replace(/运行(?=[： ]?$)/, '使用');
+
+/** A link without a control or an action is only the name of a page. */
+const isPage = ({ control, label }: CommandLink): boolean => !control && !/^(link|operation)\./.test(label);
+
+const beforePage = (text: string): string =>
+  text
+    .replace(/\brun:? $/, 'go to ')
+    .replace(/\bRun:? $/, 'Go to ')
+    .replace(/运行[： ]?$/, '前往');
 
 function proseParts(text: string): MessagePart[] {
   const parts: MessagePart[] = [];
@@ -23,8 +43,12 @@ function proseParts(text: string): MessagePart[] {
     // Chinese has spaces around an ID, but none between its own words.
     if (id !== '' && /^\p{sc=Han}+ \p{sc=Han}/u.test(noun + text.slice(end))) end += 1;
     const command = quoted ?? bare;
-    parts.push({ type: 'text', text: start });
-    parts.push(command === undefined ? { type: 'id', text: noun, id } : { type: 'code', text: command });
+    const link = command && commandLink(command);
+    const before = link && isPage(link) ? beforePage(start) : start;
+    const isLast = /^(\.|\n|$)/.test(text.slice(end));
+    parts.push({ type: 'text', text: link ? beforeLink(isLast ? before.replace(LEAD_IN, ': ') : before) : before });
+    if (command === undefined) parts.push({ type: 'id', text: noun, id });
+    else parts.push(link ? { type: 'link', text: command, link } : { type: 'code', text: command });
   }
   return [...parts, { type: 'text', text: text.slice(end) }];
 }

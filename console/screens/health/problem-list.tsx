@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { commandOf } from '../../../protocol/health/actions.ts';
 import { bySeverity, needsAttention } from '../../../protocol/health/problem-kinds.ts';
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
-import { type ActionLink, actionLink } from '../../format/action-link.ts';
+import { actionLink } from '../../format/action-link.ts';
 import type { Tone } from '../../format/tone.ts';
 import { linkTo } from '../../store/link.ts';
 import { useProblems } from '../../store/lists.ts';
@@ -10,7 +10,7 @@ import { route } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { Copyable } from '../../ui/copy-button.tsx';
-import { MessageText } from '../../ui/message-text.tsx';
+import { linkLabel, MessageText } from '../../ui/message-text.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { Status } from '../../ui/status.tsx';
 
@@ -40,8 +40,6 @@ function linkOf({ kind, subject, stack, app, hostId, operationId }: HealthProble
 
 const toneOfProblem = (problem: HealthProblem): Tone =>
   needsAttention(problem) ? (problem.severity === 'critical' ? 'bad' : 'warn') : 'idle';
-
-const linkLabel = ({ label, name = '' }: ActionLink): string => t(label, { name });
 
 function ProblemItem({ problem }: { readonly problem: HealthProblem }) {
   const { subject, severity, since, evidence, effects, outcome, advice, lastResort, silencedUntil } = problem;

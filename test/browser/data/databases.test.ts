@@ -230,7 +230,7 @@ it('removes it only once it is unlinked', async () => {
   };
   await open('apps/shop/db');
   await remove();
-  await page.getByRole('alert').getByText('shoal db unlink shop/db shop').waitFor();
+  await page.getByRole('alert').getByTitle('shoal db unlink shop/db shop').waitFor();
   await dialog().getByText('It is still linked to shop.').waitFor();
   expect(await page.getByRole('button', { name: /^(Scale|Autoscaling|Undeploy)$/ }).count()).toBe(0);
   await submit('Cancel');

@@ -199,9 +199,7 @@ it('leads from a refused undelete to the app that must be undeployed', async () 
   await page.goto(`${served.url}/#/stacks/shop`);
   await act('Undelete');
   await page.locator('.stack-parts').getByText('web', { exact: true }).waitFor();
-  await dialog.getByText('shoal app undeploy shop/web').waitFor();
-  await page.keyboard.press('Escape');
-  await page.goto(`${served.url}/#/apps/shop/web`);
+  await dialog.getByRole('link', { name: 'shop/web › Undeploy' }).click();
   await act('Undeploy');
   await page.waitForURL(/operations/);
   await page.goto(`${served.url}/#/stacks/shop`);

@@ -83,7 +83,7 @@ export function Timeline({ title = t('nav.backups'), ...scope }: Scope & { reado
   );
 }
 
-/** Opens the restore that the URL asks for. The last resort of a problem links to such a URL. */
+/** Opens the restore that the URL asks for. A `shoal restore` command in a message links to such a URL. */
 function useLinkedRestore(stack: string | undefined, backups: readonly Backup[] | undefined): void {
   const { restore, only, at, shared } = Object.fromEntries(route.value.query);
   const backup = backups?.find(({ id }) => id === restore);

@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks';
 import type { Loss, LossFinding } from '../../../../protocol/schemas/fleet/whatif.ts';
 import { call } from '../../../api/client.ts';
-import { linkTo } from '../../../store/link.ts';
+import { commandLink } from '../../../format/command-link.ts';
 import { useAsync, useOnce } from '../../../store/resource.ts';
 import { language, t } from '../../../text/text.ts';
 import { whatIfText } from '../../../text/whatif-text.ts';
 import { Icon } from '../../../ui/icon.tsx';
-import { MessageText } from '../../../ui/message-text.tsx';
+import { linkLabel, MessageText } from '../../../ui/message-text.tsx';
 import { Panel } from '../../../ui/panel.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { Status } from '../../../ui/status.tsx';
@@ -18,13 +18,17 @@ const SHOWN_FINDINGS = 10;
 /** A finding is advice about a loss that has not happened, so none is red. */
 const tones = { critical: 'warn', warning: 'idle', info: 'idle' } as const;
 
-/** Links to the app, volume or name that the finding is about. */
-function RemedyLink({ finding: { kind, subject, command } }: { readonly finding: LossFinding }) {
-  const screen = kind === 'volume' ? 'volumes' : 'apps';
+/** Links to what the remedy changes, or else to the app, volume or name that the finding is about. */
+function RemedyLink({ finding: { kind, subject, command = '' } }: { readonly finding: LossFinding }) {
+  const [, noun, name] = /^shoal (volume|host|db) \w+ (\S+)/.exec(command) ?? [];
+  const ofSubject = kind === 'name' ? 'shoal route hosts' : `shoal ${kind === 'volume' ? kind : 'app'} show ${subject}`;
+  const link = commandLink(command) ?? commandLink(`shoal ${noun} show ${name}`) ?? commandLink(ofSubject);
   return (
-    <a href={kind === 'name' ? '#/settings?tab=domains' : linkTo([screen, ...subject.split('/')])} title={command}>
-      {kind === 'name' ? t('nav.domains') : t('link.open', { name: subject })}
-    </a>
+    link && (
+      <a href={link.href} title={command}>
+        {linkLabel(link)}
+      </a>
+    )
   );
 }
 
