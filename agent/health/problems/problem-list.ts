@@ -1,4 +1,5 @@
 import { messageOfError } from '../../../protocol/errors.ts';
+import type { SafeAction } from '../../../protocol/health/actions.ts';
 import type { Severity } from '../../../protocol/health/problem-kinds.ts';
 import { problemKinds } from '../../../protocol/health/problem-kinds.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -25,7 +26,9 @@ import { isPreviewName } from '../../stacks/deploys/core/preview-names.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
+import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { isTurnedOff } from './monitor/core/thresholds.ts';
+import { nextStepOf } from './next-steps.ts';
 import { STEWARD_KEY, startsRecord } from './records.ts';
 
 /** How long a result serves requests if nothing changes. */
@@ -45,7 +48,7 @@ export interface FoundProblem extends Finding {
   readonly subject: string;
   readonly severity: Severity;
   readonly since: string;
-  readonly next: string;
+  readonly next: SafeAction;
   readonly hostName?: string | undefined;
 }
 
@@ -149,9 +152,11 @@ function* runCheck(check: ProblemCheck, state: CheckedState): Generator<Finding>
   }
 }
 
-/** Nothing runs in a stopped stack, so its only problem can be that it cannot leave the bin. */
+/** Nothing runs in a stopped stack, so its only problem can be that it stays stopped: it cannot leave the bin, or its rename is stuck. */
 const isHiddenByStop = ({ kind, stack }: Finding, records: CatalogView): boolean =>
-  stack !== undefined && isStackStopped(records, stack) && kind !== 'stack.expiry-waiting';
+  stack !== undefined &&
+  isStackStopped(records, stack) &&
+  !['stack.expiry-waiting', 'maintenance.stuck'].includes(kind);
 
 /** Checks whether users want no alert for a problem. A broken pull request or fork concerns only its author. */
 function isMuted({ kind, stack, app }: Finding, records: CatalogView): boolean {
@@ -164,9 +169,17 @@ function isMuted({ kind, stack, app }: Finding, records: CatalogView): boolean {
   );
 }
 
+function versionOf({ stack, app: name, version }: Finding, records: CatalogView) {
+  const app = stack && name ? readApp(records, stack, name) : undefined;
+  const deployment = app?.deployments.find((each) => each.version === version) ?? app?.deployments[0];
+  const number = version ?? deployment?.version;
+  const found = app && number !== undefined ? readVersion(records, app, number) : undefined;
+  return found && { ...found, cluster: deployment?.cluster };
+}
+
 function complete(finding: Finding, { records, view, nowMs, ageMs }: CheckedState): FoundProblem {
   const { kind, key, stack, app, hostId, at } = finding;
-  const [usualSeverity, next] = problemKinds[kind];
+  const usualSeverity = problemKinds[kind];
   const hostName = hostId && view.nameOf(hostId);
   const subject = finding.subject ?? (app ? `${stack}/${app}` : (stack ?? hostName ?? 'mesh'));
   // The id of a failure survives the rename of its stack, so that it is not sent again.
@@ -183,5 +196,6 @@ function complete(finding: Finding, { records, view, nowMs, ageMs }: CheckedStat
     evidence: finding.evidence && mapFreeText(finding.evidence, () => HIDDEN),
     output: undefined,
   };
-  return { next: next.replace('{}', subject), ...finding, ...hidden, id, subject, hostName, severity, since, isOver };
+  const step = nextStepOf(finding, subject, versionOf(finding, records));
+  return { ...finding, ...step, ...hidden, id, subject, hostName, severity, since, isOver };
 }
