@@ -1,3 +1,4 @@
+import { hasLeft, isSuspect } from '../../protocol/foundation/host-status.ts';
 import type { Health } from '../../protocol/schemas/foundation/health.ts';
 import type { Container } from '../../protocol/schemas/foundation/host.ts';
 import type { Operation } from '../../protocol/schemas/foundation/operation.ts';
@@ -30,10 +31,10 @@ const phases: Readonly<Record<Container['phase'], Tone>> = {
 
 /** Combines a container's phase, its health and its host's status into one status. */
 export function containerState(container: Container): StatusDisplay {
-  if (container.hostStatus === 'left') return { tone: 'idle', label: 'container.hostShutDown' };
+  if (hasLeft(container.hostStatus)) return { tone: 'idle', label: 'container.hostShutDown' };
   const why = staleReason(container);
   if (why !== undefined) return { tone: 'bad', label: why === 'host-lost' ? 'container.lost' : 'host.noEngine' };
-  if (container.hostStatus === 'suspect') return { tone: 'warn', label: 'container.hostSuspect' };
+  if (isSuspect(container.hostStatus)) return { tone: 'warn', label: 'container.hostSuspect' };
   if (container.phase === 'completed' && container.reason !== undefined)
     return { tone: 'warn', label: 'container.failed' };
   if (container.phase !== 'running') return { tone: phases[container.phase], label: `container.${container.phase}` };

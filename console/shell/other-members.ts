@@ -1,3 +1,4 @@
+import { isAlive } from '../../protocol/foundation/host-status.ts';
 import type { Host } from '../../protocol/schemas/foundation/host.ts';
 
 /** Another member that serves the console, and how to reach it. */
@@ -17,7 +18,7 @@ export function otherMembers(
   hash: string,
 ): readonly OtherMember[] {
   const others = hosts
-    .filter(({ id, status }) => id !== servedBy && status === 'alive')
+    .filter(({ id, status }) => id !== servedBy && isAlive(status))
     .flatMap(({ name, api }): OtherMember[] => {
       const match = /^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9.-]+):(\d{1,5})$/.exec(api ?? '');
       if (match === null) return [];

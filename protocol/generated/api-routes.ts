@@ -921,7 +921,7 @@ export interface RouteTypes {
     item: Schemas['AppAddress'];
   };
   listApps: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; selector?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; selector?: string; withReplicas?: boolean }; body?: never };
     response: { items: Array<Schemas['AppItem']>; nextCursor?: string };
     item: Schemas['AppItem'];
   };

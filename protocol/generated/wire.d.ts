@@ -1085,6 +1085,9 @@ export namespace shoal {
             /** Award team. */
             team?: (string|null);
 
+            /** Award stopped. */
+            stopped: number[];
+
             /**
              * Encodes the specified Award message. Does not implicitly {@link shoal.auction.Award.verify|verify} messages.
              * @param message Award message or plain object to encode
@@ -1141,6 +1144,9 @@ export namespace shoal {
 
                 /** Award team */
                 team?: (string|null);
+
+                /** Award stopped */
+                stopped?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1789,6 +1789,7 @@ export const shoal = $root.shoal = (() => {
 
             const Award = function (properties) {
                 this.assignments = [];
+                this.stopped = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1806,6 +1807,7 @@ export const shoal = $root.shoal = (() => {
             Award.prototype.specJson = $util.newBuffer([]);
             Award.prototype.assignments = $util.emptyArray;
             Award.prototype.team = null;
+            Award.prototype.stopped = $util.emptyArray;
 
             let $oneOfFields;
 
@@ -1845,6 +1847,8 @@ export const shoal = $root.shoal = (() => {
                         $root.shoal.auction.Assignment.encode(message.assignments[i], writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.team != null && $Object.hasOwnProperty.call(message, "team"))
                     writer.uint32(90).string(message.team);
+                if (message.stopped != null && message.stopped.length)
+                    writer.uint32(98).uint32s(message.stopped);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1972,6 +1976,20 @@ export const shoal = $root.shoal = (() => {
                                 break;
                             message.team = reader.stringVerify();
                             message._team = "team";
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType === 2) {
+                                if (!(message.stopped && message.stopped.length))
+                                    message.stopped = [];
+                                reader.uint32s(message.stopped);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.stopped && message.stopped.length))
+                                message.stopped = [];
+                            message.stopped.push(reader.uint32());
                             continue;
                         }
                     }

@@ -308,6 +308,13 @@ export const apps = {
   'apps.field-file-too-large': '{size} bytes exceeds the limit of {max} bytes per file',
   'apps.field-files-too-large': '{size} bytes in total exceeds the limit of {max} bytes per version',
   'apps.field-app-files-too-large': 'too large together with the files of earlier versions',
+  'apps.replica-given-up': 'it has no restarts left',
+  'apps.replica-skipped': '{host} cannot take it: {reason}',
+  'apps.replica-unplaced': 'no host has taken it yet',
+  'apps.replica-awaits-rollout': 'the rollout has not placed it yet',
+  'apps.replica-pulls': '{host} is pulling {image}',
+  'apps.replica-suspended': '{host} has stopped it to copy or protect its volumes',
+  'apps.replica-host-silent': 'the agent on {host} is not responding',
   'apps.stuck-volumes-moving': 'its volumes have not moved yet; to see their progress, run shoal op ls',
   'apps.stuck-volumes': 'its volumes are on this host; run shoal host drain --move-volumes, or shoal volume move',
   'apps.stuck-no-failover':

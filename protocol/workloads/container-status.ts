@@ -1,3 +1,4 @@
+import { hasLeft, isDown } from '../foundation/host-status.ts';
 import type { HostFault } from '../schemas/foundation/health.ts';
 import type { Container } from '../schemas/foundation/host.ts';
 
@@ -6,14 +7,14 @@ export function staleReason({
   hostStatus,
   hostEngine,
 }: Pick<Container, 'hostStatus' | 'hostEngine'>): 'host-lost' | 'engine-silent' | undefined {
-  if (hostStatus === 'dead' || hostStatus === 'left') return 'host-lost';
+  if (isDown(hostStatus)) return 'host-lost';
   return hostEngine === 'unreachable' ? 'engine-silent' : undefined;
 }
 
 /** Checks that the reported phase still holds. Nothing starts on a host that has shut down. */
 export const isPhaseKnown = (container: Pick<Container, 'phase' | 'hostStatus' | 'hostEngine'>): boolean =>
   staleReason(container) === undefined ||
-  (container.hostStatus === 'left' && ['stopped', 'completed', 'failed'].includes(container.phase));
+  (hasLeft(container.hostStatus) && ['stopped', 'completed', 'failed'].includes(container.phase));
 
 /** Checks that a container is ready and that its state is current. */
 const isReady = (container: Pick<Container, 'ready' | 'hostStatus' | 'hostEngine'>): boolean =>

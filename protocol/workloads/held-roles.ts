@@ -1,3 +1,4 @@
+import { isDown } from '../foundation/host-status.ts';
 import type { Container, ContainerState } from '../schemas/foundation/host.ts';
 import type { HeldRole } from '../schemas/workloads/role.ts';
 
@@ -7,4 +8,4 @@ export const isPrimary = ({ roles }: Pick<ContainerState, 'roles'>): boolean =>
 
 /** Returns the roles to show for a container. The last report of a host that is down is outdated. */
 export const shownRolesOf = ({ roles = [], hostStatus }: Container): readonly HeldRole[] =>
-  hostStatus === 'dead' || hostStatus === 'left' ? [] : roles;
+  isDown(hostStatus) ? [] : roles;

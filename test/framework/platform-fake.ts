@@ -59,6 +59,7 @@ import type { App, Deployment } from '../../protocol/schemas/workloads/app.ts';
 import type { CapacityResponse } from '../../protocol/schemas/workloads/capacity.ts';
 import type { FileRecord } from '../../protocol/schemas/workloads/file.ts';
 import type { DeploymentPlan } from '../../protocol/schemas/workloads/plan.ts';
+import type { ReplicaState } from '../../protocol/schemas/workloads/replica.ts';
 import type { Run } from '../../protocol/schemas/workloads/run.ts';
 import type { StackRecord } from '../../protocol/schemas/workloads/stack.ts';
 import type { Version } from '../../protocol/schemas/workloads/version.ts';
@@ -494,6 +495,7 @@ export class FakePlatform implements Platform {
   }
   apps = (stack?: string) => this.#list<App>(stack === undefined ? 'apps/' : `apps/${stack}/`);
   app = (stack: string, name: string) => this.apps(stack).find(({ item }) => item.name === name);
+  replicaStates = (): ReplicaState[] => [];
   appHealth = (app: App) =>
     appHealthOf(app, {
       containers: this.allContainers

@@ -1,3 +1,4 @@
+import type { ReplicaState } from '../../protocol/schemas/workloads/replica.ts';
 import { intentOf, rollsOut, Turn } from './actions/action.ts';
 import { deployCompose, pushCommit } from './actions/sources.ts';
 import { checkExport } from './checks/exports.ts';
@@ -27,6 +28,7 @@ export async function heal(run: Run, visitors: Visitors): Promise<boolean> {
   await run.operations.checkResults();
   await run.ledger.checkVolumes();
   await resetLostVolumes(run);
+  await startLateStopped(run);
   for (const [invariant, doubtOf] of Object.entries(doubtsOfSettledMesh))
     await run.eventually(invariant, CONVERGE_MS, () => doubtOf(run, visitors));
   if (!(await undeleteStacks(run)) || !(await checkCollection(run)) || !(await restoreBackups(run, 3))) return false;
@@ -64,9 +66,25 @@ async function removeObstacles(run: Run): Promise<void> {
       const request = { params: { team }, body: { containers: null, volumes: null } };
       await adminDoes(run, `team set ${team} --containers none --volumes none`, 'putQuota', request);
     }
-  for (const { id: container, name, wanted } of await admin.list('listContainers'))
+  await startStopped(run);
+}
+
+async function startStopped(run: Run): Promise<void> {
+  for (const { id: container, name, wanted } of await run.admin().list('listContainers'))
     if (wanted === 'stopped')
       await adminDoes(run, `container start ${name}`, 'actOnContainer', { params: { container, verb: 'start' } });
+}
+
+/** A stopped replica that has waited for a host or a volume only now gets a container that a user can start. */
+async function startLateStopped(run: Run): Promise<void> {
+  const deadlineMs = run.world.nowMs() + CONVERGE_MS;
+  const isStopped = ({ is }: ReplicaState) => is === 'stopped';
+  while (run.world.nowMs() < deadlineMs) {
+    const apps = await run.admin().list('listApps', { query: { withReplicas: true } });
+    if (!apps.some(({ replicaStates }) => replicaStates?.some(isStopped))) return;
+    await startStopped(run);
+    await run.world.sleep(5_000);
+  }
 }
 
 /** Brings back about half of the stacks in the bin, which must then work like the others. The clean-up purges the rest. */

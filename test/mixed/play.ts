@@ -111,6 +111,7 @@ async function playPhases(run: Run, steps: readonly Step[], { lastPhase, onProgr
     repeat(BROWSE_MS, () => browseAsOutsider(run)),
     repeat(BROWSE_MS, () => browseAsGuest(run)),
     repeat(LOOK_MS * 2, watchMixedVersions(run)),
+    repeat(LOOK_MS * 5, () => run.replicaStates.look()),
     repeat(LOOK_MS * 10, watchQuietStacks(run)),
     repeat(LOOK_MS * 8, watchOutages(run, visitors)),
     ...(run.layout.features.includes('teams') ? watchRights() : []),

@@ -1,6 +1,7 @@
 import type { ApiRequest, ApiResponse, CallRoute } from '../../protocol/api-client.ts';
 import { Ledger } from './checks/ledger.ts';
 import { OperationWatch } from './checks/operations.ts';
+import { ReplicaStateWatch } from './checks/replica-states.ts';
 import { RightsWatch } from './checks/rights.ts';
 import { Client, isAccepted } from './client.ts';
 import { Dice } from './dice.ts';
@@ -35,6 +36,7 @@ export class Run {
   readonly ledger = new Ledger(this);
   readonly operations = new OperationWatch(this);
   readonly rights = new RightsWatch(this);
+  readonly replicaStates = new ReplicaStateWatch(this);
   readonly intent = new IntentWatch(this);
   readonly tokens = new Map<UserName, string>();
   /** The secret of each webhook, by its path. */

@@ -1,3 +1,4 @@
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import { publicOrigin } from '../../../protocol/traffic/public-origin.ts';
 import type { Api } from './api.ts';
 
@@ -8,6 +9,6 @@ export async function publicUrl(api: Api): Promise<string | undefined> {
   const { hostId } = await api.call('getMesh');
   const { item: own } = await api.find('getHost', { params: { host: hostId } });
   const others = own?.isBehindNat ? await api.list('listHosts') : [];
-  const host = others.find(({ status, isBehindNat }) => status === 'alive' && !isBehindNat) ?? own;
+  const host = others.find(({ status, isBehindNat }) => isAlive(status) && !isBehindNat) ?? own;
   return publicOrigin(url.origin, host?.api);
 }

@@ -1,3 +1,4 @@
+import { hasLeft } from '../../../protocol/foundation/host-status.ts';
 import type { Member } from '../../../protocol/schemas/foundation/host.ts';
 
 /** Describes the status of a host or member. The API's `left` would suggest that it is no longer a member. */
@@ -5,6 +6,6 @@ export function hostStatusText({
   status,
   isShuttingDown,
 }: Pick<Member, 'status'> & { readonly isShuttingDown?: boolean }): string {
-  if (status === 'left') return 'shut down';
+  if (status !== 'evicted' && hasLeft(status)) return 'shut down';
   return isShuttingDown ? 'shutting down' : status;
 }

@@ -1,3 +1,4 @@
+import { isDead } from '../../../protocol/foundation/host-status.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { PullRequestsRecord } from '../../../protocol/schemas/data/preview.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
@@ -34,7 +35,7 @@ export function guardOf(deps: StacksDeps): () => boolean {
   let settledAtMs = 0;
   hostChanges.liveness.on(() => {
     const isCutOff =
-      view.aliveIds().length * 2 <= view.memberIds().length && view.members().some(({ status }) => status === 'dead');
+      view.aliveIds().length * 2 <= view.memberIds().length && view.members().some(({ status }) => isDead(status));
     if (wasCutOff && !isCutOff) settledAtMs = clock.monotonicMs() + WAIT_MS;
     wasCutOff = isCutOff;
   });

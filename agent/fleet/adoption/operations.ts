@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { AdoptedProject } from '../../../protocol/schemas/fleet/adoption.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
@@ -132,7 +133,7 @@ export function defineAdoptionOperations(
       await op.step(
         'check-old-containers',
         withAdoption(op, async (step, adoption) => {
-          if (view.host(adoption.hostId)?.status !== 'alive')
+          if (!isAlive(view.host(adoption.hostId)?.status))
             throw new ShoalError('host-unreachable', msg('adoption.host-down', { host: adoption.hostName }));
           await step.onHost(adoption.hostId, prepareTask, {
             ...adoption,

@@ -1,3 +1,4 @@
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
@@ -17,7 +18,7 @@ export function* findAdoptionProblems({ records, view }: CheckedState): Generato
     if (runningOperationsOf(records).some((operation) => stackOf(operation) === stack)) continue;
     if (isKept(adoption) && !hasApps(records, stack))
       yield { kind: 'adoption.unfinished', stack, message: msg('adoption.unfinished', { project, host, stack }) };
-    for (const { app } of view.host(hostId)?.status === 'alive' ? adoption.sharedNetworks : []) {
+    for (const { app } of isAlive(view.host(hostId)?.status) ? adoption.sharedNetworks : []) {
       const networks = neededNetworksOf(records, adoption, app);
       const containers = view.containersOf(stack, app);
       if (networks.length > 0 && containers.length > 0 && containers.every((each) => each.hostId !== hostId))

@@ -1,4 +1,5 @@
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import { msg, optionalMessage, toDetail } from '../../../protocol/messages/message.ts';
 import type { TypeOf } from '../../../protocol/resources/resource.ts';
 import { type MachinePool, machinePools, POOL_DETAIL_LENGTH } from '../../../protocol/schemas/fleet/machine-pool.ts';
@@ -62,9 +63,7 @@ export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
       throw new ShoalError('invalid-request', messageOfError(error));
     });
     // In another account or region, the list is empty without an error.
-    const running = machinesOf(records, pool.name).filter(
-      ({ hostId }) => hostId && view.host(hostId)?.status === 'alive',
-    );
+    const running = machinesOf(records, pool.name).filter(({ hostId }) => hostId && isAlive(view.host(hostId)?.status));
     const lost = running.find(({ providerId }) => providerId && !listed.some(({ id }) => id === providerId));
     if (lost !== undefined) throw new ShoalError('conflict', msg('machine-pools.would-lose', { name: lost.name }));
     return {};

@@ -1,3 +1,4 @@
+import { isAlive, isDown } from '../../../protocol/foundation/host-status.ts';
 import { cpuOvercommitOf } from '../../../protocol/foundation/private-cluster.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
@@ -6,7 +7,6 @@ import type { ContainerState } from '../../../protocol/schemas/foundation/host.t
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { intentOf } from '../../foundation/hosts/core/hosts.ts';
 import { joinLabels } from '../../foundation/hosts/core/join-labels.ts';
-import { isDown } from '../../foundation/hosts/core/placed-container.ts';
 import { hostItem } from '../../foundation/hosts/host-item.ts';
 import { clusterRecords, memberRecords } from '../../foundation/hosts/records.ts';
 import { buildRecords } from '../../stacks/builds/records.ts';
@@ -146,7 +146,7 @@ export function spareCheck(deps: PoolDeps): (hostId: HostId) => boolean {
   const hosts = view.hosts().flatMap((host) => {
     const item = hostItem(host, deps.hostId);
     const size = view.abilitiesOf(host.hostId).isTrusted ? item.capacity : sizes.get(host.hostId);
-    if (size === undefined || host.status !== 'alive') return [];
+    if (size === undefined || !isAlive(host.status)) return [];
     const allocatableBytes = Math.min(size.allocatableBytes, item.capacity.allocatableBytes);
     const cpuMilli = Math.min(size.cpuMilli, item.capacity.cpuMilli);
     return { ...item, capacity: { ...item.capacity, allocatableBytes, cpuMilli } };

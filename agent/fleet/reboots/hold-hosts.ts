@@ -1,3 +1,4 @@
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -16,7 +17,7 @@ const POLL = { requeueAfterMs: 1_000 };
 export function isHealthy({ view, hostId: self }: RebootsDeps, hostId: HostId): boolean {
   const host = view.host(hostId);
   if (host?.record?.engine.state !== 'ready' || host.record.isShuttingDown) return false;
-  return view.effectiveStatusOf(hostId).hostStatus === 'alive' && hostItem(host, self).networkProblem === undefined;
+  return isAlive(view.effectiveStatusOf(hostId).hostStatus) && hostItem(host, self).networkProblem === undefined;
 }
 
 /** Drains and restores each host on that host's own steward, which also orders the cordons of operators. */

@@ -1,9 +1,10 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { isDown } from '../../../protocol/foundation/host-status.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
 import type { RebootTurn } from '../../../protocol/schemas/fleet/reboot.ts';
 import { type RebootInput, rebootDefaults, rebootSkipCodes } from '../../../protocol/schemas/fleet/reboot.ts';
-import { isDown, isSettled } from '../../foundation/hosts/core/placed-container.ts';
+import { isSettled } from '../../foundation/hosts/core/placed-container.ts';
 import { findStep } from '../../foundation/operations/core/steps.ts';
 import type { Op } from '../../foundation/operations/op.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
@@ -226,7 +227,7 @@ class HostTurn {
   }
 
   get #isDown(): boolean {
-    return isDown(this.#deps.view.host(this.#host.id)?.status ?? 'dead');
+    return isDown(this.#deps.view.host(this.#host.id)?.status);
   }
 
   get #containers() {

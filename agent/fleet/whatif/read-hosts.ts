@@ -1,3 +1,4 @@
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/foundation/private-cluster.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
@@ -66,7 +67,7 @@ export async function readHosts(deps: WhatIfDeps, needsPorts: boolean, pace: Pac
       overuseBytes,
       images: host.record?.images ?? [],
       freeAddressCount: (addressCount ?? Infinity) - item.containers,
-      isUnreliable: item.status !== 'alive' || item.networkProblem !== undefined,
+      isUnreliable: !isAlive(item.status) || item.networkProblem !== undefined,
       // Hosts report whole GiB.
       isLowOnDisk: host.record?.blobs?.diskFreeBytes === 0,
       arePortsKnown: takenPorts.has(name),

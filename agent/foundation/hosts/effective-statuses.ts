@@ -1,3 +1,4 @@
+import { hasLeft, isDead, isDown, isUp } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { releaseLimits } from '../../../protocol/schemas/fleet/release.ts';
 import type { HostRecord, Liveness } from '../../../protocol/schemas/foundation/host.ts';
@@ -6,13 +7,11 @@ import type { Clock } from '../lib/clock.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
 import type { LivenessView } from '../mesh/mesh-service.ts';
 import { WITNESS_WAIT_MS } from './core/host-health.ts';
-import { ENGINE_LOST_MS, effectiveStatusOf, isDown, type PlacedContainer } from './core/placed-container.ts';
+import { ENGINE_LOST_MS, effectiveStatusOf, type PlacedContainer } from './core/placed-container.ts';
 import { restartRecords } from './records.ts';
 
 /** How long to wait for a new host record from a host that is alive again. */
 const RECORD_WAIT_MS = 10_000;
-
-export const isUp = (status: Liveness): boolean => status === 'alive' || status === 'suspect';
 
 /** Tracks how long each host, or its Docker engine, has been down. That decides when its containers count as lost. */
 export class EffectiveStatuses {
@@ -72,10 +71,10 @@ export class EffectiveStatuses {
     const engineDownSinceMs = this.#engineDownSinceMs.get(hostId);
     const awaiting = this.#awaitingRecord.get(hostId);
     const isAwaiting = awaiting !== undefined && (engineDownSinceMs !== undefined || statusMs < RECORD_WAIT_MS);
-    const isBooting = isUp(status) && isAwaiting && awaiting.status === 'left' && statusMs < ENGINE_LOST_MS;
+    const isBooting = isUp(status) && isAwaiting && hasLeft(awaiting.status) && statusMs < ENGINE_LOST_MS;
     if (isBooting) return effectiveStatusOf('left', nowMs - awaiting.sinceMs, 0);
-    if (status === 'left') return effectiveStatusOf(status, statusMs, 0);
-    if ((status === 'dead' || isAwaiting) && this.#restartLeftMs(hostId) > 0) return effectiveStatusOf('suspect', 0, 0);
+    if (hasLeft(status)) return effectiveStatusOf(status, statusMs, 0);
+    if ((isDead(status) || isAwaiting) && this.#restartLeftMs(hostId) > 0) return effectiveStatusOf('suspect', 0, 0);
     if (isUp(status) && isAwaiting) return effectiveStatusOf('dead', nowMs - awaiting.sinceMs, 0);
     return effectiveStatusOf(status, statusMs, nowMs - (engineDownSinceMs ?? nowMs));
   }

@@ -1,3 +1,4 @@
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import { unknownCapacity } from '../../../protocol/foundation/unknown-capacity.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Host } from '../../../protocol/schemas/foundation/host.ts';
@@ -14,7 +15,7 @@ export function hostItem(host: HostView, self: HostId): Omit<Host, 'health'> {
     incarnation: host.incarnation,
     isSelf: host.hostId === self,
     ...(host.worker && { worker: host.worker }),
-    ...(host.status === 'alive' && record?.isShuttingDown && { isShuttingDown: true }),
+    ...(isAlive(host.status) && record?.isShuttingDown && { isShuttingDown: true }),
     cordoned: host.cordoned,
     ...(host.drainedBy === undefined ? {} : { drainedBy: host.drainedBy }),
     ...(host.drainedAt === undefined ? {} : { drainedAt: host.drainedAt }),
@@ -25,8 +26,8 @@ export function hostItem(host: HostView, self: HostId): Omit<Host, 'health'> {
     ...(record?.api === undefined ? {} : { api: record.api }),
     agentVersion: record?.agentVersion ?? '',
     engine: record?.engine ?? { state: 'unreachable', version: '' },
-    ...(host.status === 'alive' && record?.proxy?.problem && { proxyProblem: record.proxy.problem }),
-    ...(host.status === 'alive' && record?.network?.problem && { networkProblem: record.network.problem }),
+    ...(isAlive(host.status) && record?.proxy?.problem && { proxyProblem: record.proxy.problem }),
+    ...(isAlive(host.status) && record?.network?.problem && { networkProblem: record.network.problem }),
     ...(record?.network?.isCutOff && { isCutOff: true }),
     ...(record?.volumePlugins && { volumePlugins: record.volumePlugins }),
     capacity: record?.capacity ?? unknownCapacity,

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { hasLeft, isUp } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Liveness } from '../../../protocol/schemas/foundation/host.ts';
@@ -20,7 +21,7 @@ export class HostLoss {
     const unwatch = this.#watchers.watch((topics) => {
       if (!topics.has('hosts')) return;
       const host = this.#view.host(hostId);
-      if (host !== undefined && host.status !== 'dead' && host.status !== 'left') return;
+      if (host !== undefined && isUp(host.status)) return;
       unwatch();
       onLost(hostLostError(host?.name ?? hostId, host?.status));
     });
@@ -33,6 +34,6 @@ export function hostLostError(host: string, status: Liveness | undefined): Shoal
   if (status === undefined) return new ShoalError('host-unreachable', msg('hosts.no-longer-member', { host }));
   return new ShoalError(
     'host-unreachable',
-    status === 'left' ? msg('hosts.left', { host }) : msg('hosts.dead', { host }),
+    hasLeft(status) ? msg('hosts.left', { host }) : msg('hosts.dead', { host }),
   );
 }

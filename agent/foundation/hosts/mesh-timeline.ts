@@ -1,3 +1,4 @@
+import { isAlive, isSuspect } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
 import { isSameButForKeys } from '../catalog/secret-cipher.ts';
@@ -30,8 +31,8 @@ export function recordMeshTimeline({
   log,
 }: MeshTimelineDeps): void {
   hostChanges.liveness.on((hostId, status, previous) => {
-    const isRefutedSuspicion = status === 'alive' && previous === 'suspect';
-    if (previous === undefined || status === previous || status === 'suspect' || isRefutedSuspicion) return;
+    const isRefutedSuspicion = isAlive(status) && isSuspect(previous);
+    if (previous === undefined || status === previous || isSuspect(status) || isRefutedSuspicion) return;
     // Every member sees the change, but only one records it.
     const others = view.aliveIds().filter((id) => id !== hostId);
     if (stewardOf(memberRecords.key(hostId), others) !== self) return;

@@ -1,3 +1,4 @@
+import { hasLeft, isAlive, isDead, isUp } from '../../../protocol/foundation/host-status.ts';
 import { isReservedForOther } from '../../../protocol/foundation/private-cluster.ts';
 import { WORKER_LABEL } from '../../../protocol/foundation/worker-labels.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
@@ -16,7 +17,7 @@ import { hostFaultOf } from './core/host-health.ts';
 import { pathBetween } from './core/path-between.ts';
 import { type MeshConditions, mayBeRunning, type PlacedContainer } from './core/placed-container.ts';
 import { mayRunOn } from './core/worker-rules.ts';
-import { EffectiveStatuses, isUp } from './effective-statuses.ts';
+import { EffectiveStatuses } from './effective-statuses.ts';
 import {
   assignmentRecords,
   evictionRecords,
@@ -117,7 +118,7 @@ export class MeshView extends AddressView {
     this.#statuses.livenessChanged(hostId);
     // Otherwise the host would seem to be shutting down from its next boot until its first record.
     const record = this.#records.get(hostId);
-    if (status === 'left' && record?.isShuttingDown) this.#records.set(hostId, { ...record, isShuttingDown: false });
+    if (hasLeft(status) && record?.isShuttingDown) this.#records.set(hostId, { ...record, isShuttingDown: false });
     // A change between alive and suspect leaves the list of live members, and so the stewards, as they are.
     if (this.#liveHostIds?.includes(hostId) !== isUp(status)) this.#liveHostIds = undefined;
     if (!this.isWorker(hostId) && this.#alive?.includes(hostId) !== isUp(status)) {
@@ -238,7 +239,7 @@ export class MeshView extends AddressView {
     const ownZone = this.host(self)?.labels.zone;
     const penalty = (hostId: HostId): number => {
       const host = this.host(hostId);
-      return (host?.status === 'alive' ? 0 : 2) + (host?.labels.zone === ownZone ? 1 : 0);
+      return (isAlive(host?.status) ? 0 : 2) + (host?.labels.zone === ownZone ? 1 : 0);
     };
     return this.aliveIds()
       .filter((hostId) => hostId !== self)
@@ -249,14 +250,14 @@ export class MeshView extends AddressView {
   conditions(): MeshConditions {
     const members = this.memberIds();
     const isUnseen = (hostId: HostId): boolean => !this.#records.has(hostId);
-    const isDead = (hostId: HostId): boolean => this.#liveness.status(hostId).status === 'dead';
+    const isDeadHost = (hostId: HostId): boolean => isDead(this.#liveness.status(hostId).status);
     const surplus = this.aliveIds().length * 2 - members.length;
     return {
       isolated: this.#liveness.isIsolated(),
       // Hosts that have shut down only break a tie, because they may boot on the other side of a partition.
       majority:
         this.ownWorkerId === undefined
-          ? surplus > 0 || (surplus === 0 && !members.some(isDead))
+          ? surplus > 0 || (surplus === 0 && !members.some(isDeadHost))
           : !this.#liveness.isIsolated(),
       unseenMs: members.some(isUnseen) ? this.#clock.monotonicMs() - this.#startedAtMs : undefined,
       mustLeave: this.#mustLeave(),
@@ -373,7 +374,7 @@ export class MeshView extends AddressView {
   faultOf(hostId: HostId): HostFault | undefined {
     const { status } = this.#liveness.status(hostId);
     const isWitnessed =
-      status === 'dead' && this.witnessIds().some((id) => this.#records.get(id)?.witnessed?.includes(hostId));
+      isDead(status) && this.witnessIds().some((id) => this.#records.get(id)?.witnessed?.includes(hostId));
     const record = this.#records.get(hostId);
     const uptimeMs = this.#clock.monotonicMs() - this.#startedAtMs;
     return hostFaultOf({ status, isWitnessed, record, uptimeMs, ...this.effectiveStatusOf(hostId) });

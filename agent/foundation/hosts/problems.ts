@@ -1,8 +1,8 @@
+import { hasLeft, isDead, isDown } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { PlacedContainer } from './core/placed-container.ts';
-import { isDown } from './core/placed-container.ts';
 import type { CheckedState, Finding } from './extension-points.ts';
 import type { HostView, MeshView } from './mesh-view.ts';
 
@@ -17,13 +17,13 @@ const CATALOG_ALMOST_FULL = 0.8;
 type Status = Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'>;
 
 export const isRebooting = ({ hostStatus, hostLostMs }: Status): boolean =>
-  hostStatus === 'left' && hostLostMs < MAINTENANCE_MS;
+  hasLeft(hostStatus) && hostLostMs < MAINTENANCE_MS;
 
 /** Checks whether a host that is down is in planned maintenance. A cordoned host that fails while it runs containers is not. */
 function isPlannedDowntime(host: HostView, status: Status): boolean {
-  const hasFailed = host.status === 'dead' && (host.record?.containers.length ?? 0) > 0;
+  const hasFailed = isDead(host.status) && (host.record?.containers.length ?? 0) > 0;
   // A dead agent counts as reachable only while an upgrade restarts it.
-  if (host.status === 'dead' && !isDown(status.hostStatus)) return true;
+  if (isDead(host.status) && !isDown(status.hostStatus)) return true;
   if (host.cordoned && host.drainedAt !== undefined) return true;
   return isRebooting(status) || (host.cordoned && !hasFailed && status.hostLostMs < CORDONED_MS);
 }

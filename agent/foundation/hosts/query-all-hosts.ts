@@ -1,6 +1,6 @@
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
+import { isDown } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { isDown } from './core/placed-container.ts';
 import type { AppFilter } from './core/worker-rules.ts';
 import { hostLostError } from './host-loss.ts';
 import type { MeshView } from './mesh-view.ts';

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -69,7 +70,7 @@ export class RecoveryService {
       return mesh.admission.isMember(hostId);
     }
     if (!view.isMember(hostId)) return false;
-    if (mesh.status(hostId).status === 'alive') return true;
+    if (isAlive(mesh.status(hostId).status)) return true;
     disk.addresses.learn(hostId, [address]);
     // Anti-entropy then exchanges host records, which have the addresses of the other members.
     transport.send(hostId, summaryOf(mesh.state.view, false));

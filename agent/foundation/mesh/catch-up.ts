@@ -1,3 +1,4 @@
+import { isAlive, isDead } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { LivenessChange, Member } from './core/membership/state.ts';
@@ -45,7 +46,7 @@ interface CatchUpDeps {
   readonly send: (to: HostId, message: GossipMessage) => void;
 }
 
-const isMissing = ({ status, incarnation }: Member): boolean => status !== 'alive' || incarnation === 0;
+const isMissing = ({ status, incarnation }: Member): boolean => !isAlive(status) || incarnation === 0;
 
 /**
  * Tracks whether this member's records are recent enough to act on. They are not after a start, after a freeze, and when a member
@@ -113,7 +114,7 @@ export class CatchUp {
   onMessage(from: HostId, message: GossipMessage): void {
     const member = this.#deps.state.membership.members.get(from);
     if (member === undefined) return;
-    if (member.status !== 'alive') this.#healedAtMs = this.#nowMs;
+    if (!isAlive(member.status)) this.#healedAtMs = this.#nowMs;
     const contact = this.#onContact(from, this.#isSilent(from));
     this.#heardAtMs.set(from, this.#nowMs);
     if (contact !== undefined && this.#nowMs >= contact.freshAtMs) this.#learn(contact, message);
@@ -124,9 +125,9 @@ export class CatchUp {
     if (hostId === this.#deps.state.self) {
       // Nothing else reveals a suspended machine, whose monotonic clock stops. But members that were cut off report the same.
       const isUnexplained = this.#deps.state.membership.dead.size === 0 && this.#nowMs - this.#healedAtMs > HEALING_MS;
-      if (previous === 'dead' && isUnexplained && this.isDone()) this.#begin();
-    } else if (status === 'alive') {
-      if (previous === 'dead') this.#healedAtMs = this.#nowMs;
+      if (isDead(previous) && isUnexplained && this.isDone()) this.#begin();
+    } else if (isAlive(status)) {
+      if (isDead(previous)) this.#healedAtMs = this.#nowMs;
       if (this.#away?.has(hostId)) this.#onContact(hostId, false);
     }
   }

@@ -1,3 +1,4 @@
+import { isAlive, isSuspect } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { HostRecord, type Liveness } from '../../../protocol/schemas/foundation/host.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -230,7 +231,7 @@ export class MeshService implements LivenessView {
     // A starting host knows its own containers only after it has inspected its engine.
     if (hosts.get(membership.self) === undefined || this.#workers.isAwaited()) return false;
     return [...membership.members.values()].every(
-      ({ hostId, status, incarnation }) => incarnation === 0 || status !== 'alive' || hosts.get(hostId) !== undefined,
+      ({ hostId, status, incarnation }) => incarnation === 0 || !isAlive(status) || hosts.get(hostId) !== undefined,
     );
   }
 
@@ -366,7 +367,7 @@ export class MeshService implements LivenessView {
   #onMistaken({ previous: heldFor, incarnation }: LivenessChange): void {
     if (incarnation > this.#version.incarnation) this.#version = { incarnation, sequence: 0 };
     // A late death report may follow the newest record. One delayed republication then covers all such reports.
-    if (heldFor !== 'suspect' && this.#version.sequence === 0) this.#republish();
+    if (!isSuspect(heldFor) && this.#version.sequence === 0) this.#republish();
     else this.#cancelRepublish ??= this.#deps.clock.after(REPUBLISH_MS, () => this.#republish());
     this.#listener?.onMistaken(heldFor);
   }

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { isDown } from '../../../protocol/foundation/host-status.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { fromDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
@@ -8,7 +9,6 @@ import { CodedMessage } from '../../../protocol/schemas/foundation/message.ts';
 import { STEP_DETAIL_MAX } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import { operationRecords } from '../catalog/records.ts';
-import { isDown } from '../hosts/core/placed-container.ts';
 import { hostLostError } from '../hosts/host-loss.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';

@@ -1,8 +1,8 @@
+import { isDown } from '../../../protocol/foundation/host-status.ts';
 import { copyDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { SequentialOperation, SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
 import { isEncrypted } from '../catalog/secret-cipher.ts';
-import { isDown } from '../hosts/core/placed-container.ts';
 import { rivalOf } from './core/locks.ts';
 import { showSteps } from './core/steps.ts';
 import type { OperationsDeps } from './run-operations.ts';

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { isUp } from '../../../protocol/foundation/host-status.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import {
@@ -13,7 +14,6 @@ import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { EventsServices } from '../events/index.ts';
-import { isDown } from '../hosts/core/placed-container.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import type { Log } from '../lib/log.ts';
 import { validatorOf } from '../lib/validator-of.ts';
@@ -50,7 +50,7 @@ export function hasQuorum({ view, kindOf }: OperationsDeps, record: SequentialRe
       hasMajority: majority,
       isIsolated: isolated,
       members: view.members(),
-      isUp: (hostId) => !isDown(view.host(hostId)?.status ?? 'dead'),
+      isUp: (hostId) => isUp(view.host(hostId)?.status),
     })
   );
 }

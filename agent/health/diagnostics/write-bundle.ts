@@ -1,10 +1,10 @@
 import Type from 'typebox';
 import { messageOfError } from '../../../protocol/errors.ts';
+import { isDown } from '../../../protocol/foundation/host-status.ts';
 import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { Host } from '../../../protocol/schemas/foundation/host.ts';
 import type { EventsApi } from '../../foundation/events/api.ts';
 import type { HostsApi } from '../../foundation/hosts/api.ts';
-import { isDown } from '../../foundation/hosts/core/placed-container.ts';
 import { hostLostError } from '../../foundation/hosts/host-loss.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { createPacer } from '../../foundation/lib/pacer.ts';

@@ -1,5 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { isUp } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
@@ -185,7 +186,7 @@ export class BlobPeers {
     const isEligible = (hostId: HostId): boolean => {
       const host = view.host(hostId);
       if (host === undefined) return false;
-      if (host.status === 'alive' || host.status === 'suspect') return true;
+      if (isUp(host.status)) return true;
       return host.incarnation > 0 && elapsedMs(clock, host.sinceMs) < AWAY_MS;
     };
     const members = this.members()

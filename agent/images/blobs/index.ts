@@ -1,6 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
+import { isAlive, isDown, isSuspect, isUp } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import type { Liveness } from '../../../protocol/schemas/foundation/host.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
@@ -147,21 +147,19 @@ function followMembers(
   });
   hostChanges.liveness.on((hostId, status, previous) => {
     if (!view.abilitiesOf(hostId).canShareBlobs) return;
-    if (status === 'dead' || status === 'left') for (const each of transfers) each.gone(hostId);
-    if (status === 'alive') {
+    if (isDown(status)) for (const each of transfers) each.gone(hostId);
+    if (isAlive(status)) {
       const before = incarnations.get(hostId);
       const incarnation = view.host(hostId)?.incarnation ?? 0;
       incarnations.set(hostId, incarnation);
       if (before !== undefined && isNewRun(before, incarnation)) localIndex.trackerRestarted(hostId);
       // A suspect that was never seen, such as a host that is still being installed, has counted as down until now.
-      if (before === undefined && previous === 'suspect') membersChanged();
+      if (before === undefined && isSuspect(previous)) membersChanged();
     }
     if (isUp(status) !== isUp(previous)) membersChanged();
   });
   meshEvents.misjudged.on((status) => {
     // Members that declared this host dead have forgotten its blobs. Those that only suspected it have not.
-    if (status !== 'suspect') localIndex.announceAll();
+    if (!isSuspect(status)) localIndex.announceAll();
   });
 }
-
-const isUp = (status: Liveness | undefined): boolean => status === 'alive' || status === 'suspect';

@@ -1,4 +1,5 @@
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import {
   DOCKER_HUB,
   fullName,
@@ -144,8 +145,7 @@ export class ImageResolver {
   #isLocalOnly(name: string, tag: string): boolean {
     const reference = `${name}:${tag}`;
     const isMissing = this.#members().some(
-      ({ status, record }) =>
-        status === 'alive' && record?.engine.state === 'ready' && !record.images.includes(reference),
+      ({ status, record }) => isAlive(status) && record?.engine.state === 'ready' && !record.images.includes(reference),
     );
     return (
       !isMissing && this.#isOnEngine(reference) && !this.#engineImages().some((held) => held.startsWith(`${name}@`))

@@ -1,3 +1,4 @@
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import { PINNED_SHARE_MAX } from '../../../protocol/schemas/images/image.ts';
 import type { Replication } from '../../../protocol/schemas/images/registry-storage.ts';
@@ -11,7 +12,7 @@ const ALMOST_FULL = 0.9;
 /** Finds the hosts that cannot take new images, and the replications that fail. */
 export function* findImageProblems({ view }: CheckedState, replications: readonly Replication[]): Generator<Finding> {
   for (const { hostId, name: host, status, record } of view.hosts()) {
-    if (status !== 'alive' || record?.blobs === undefined) continue;
+    if (!isAlive(status) || record?.blobs === undefined) continue;
     const { budgetedBytes = 0, quotaBytes, diskFreeBytes } = record.blobs;
     const pinnedBytes = Math.max(0, record.blobs.pinnedBytes - budgetedBytes);
     const kind = 'image.store-full';

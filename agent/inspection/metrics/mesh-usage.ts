@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
+import { hasLeft, isDead } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { ContainerIdSchema, ExtraName } from '../../../protocol/schemas/foundation/common.ts';
@@ -118,10 +119,10 @@ export class MeshUsage {
     const { view, containers, calls } = this.#deps;
     const usage: Usage = { hosts: [], containers: [], missing: [] };
     const byId = new Map(containers().map((container) => [container.id, container]));
-    const hosts = view.hosts().filter(({ status }) => status !== 'left');
+    const hosts = view.hosts().filter(({ status }) => !hasLeft(status));
     await Promise.all(
       hosts.map(async ({ hostId, name, status }) => {
-        if (status === 'dead') {
+        if (isDead(status)) {
           usage.missing.push({ hostId, hostName: name, code: 'host-unreachable' });
           return;
         }

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { hasLeft, isDead } from '../../../protocol/foundation/host-status.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { ContainerIdSchema } from '../../../protocol/schemas/foundation/common.ts';
@@ -64,7 +65,7 @@ export function createLoadCollector({ calls, view, localUsage, localRequestRates
     // A dead host counts as missing, because its proxy may keep serving requests while its agent is down.
     const hosts = view
       .hosts()
-      .filter((host) => host.status !== 'left' && ((apps.length > 0 && hasProxy(host)) || byHost.has(host.hostId)));
+      .filter((host) => !hasLeft(host.status) && ((apps.length > 0 && hasProxy(host)) || byHost.has(host.hostId)));
     const memberCount = hosts.filter(hasProxy).length;
     const responses = await Promise.all(
       hosts.map(async (host) => {
@@ -73,7 +74,7 @@ export function createLoadCollector({ calls, view, localUsage, localRequestRates
           containers: (byHost.get(hostId) ?? []).map(({ id }) => id),
           apps: hasProxy(host) ? apps.slice(0, perApp.maxItems) : [],
         };
-        const load = status === 'dead' ? undefined : await calls.tryCall(hostId, loadCall, request);
+        const load = isDead(status) ? undefined : await calls.tryCall(hostId, loadCall, request);
         return load && !abilitiesOf(host).isTrusted
           ? { usage: load.usage.filter(({ id }) => request.containers.includes(id)), traffic: [] }
           : load;

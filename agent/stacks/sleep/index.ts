@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { hasLeft, isDead } from '../../../protocol/foundation/host-status.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
@@ -47,12 +48,12 @@ export function createSleepModule(deps: SleepModuleDeps) {
     const isOnAll = httpRoutesOf(unit, table).some(({ internal }) => internal);
     const hosts = view
       .members()
-      .filter(({ status }) => status !== 'left')
+      .filter(({ status }) => !hasLeft(status))
       .filter(({ labels }) => isOnAll || isIngressHost(table.settings, labels));
     return Promise.all(
       hosts.map(async ({ hostId, name: host, status }) => ({
         host,
-        ...(status !== 'dead' && (await calls.tryCall(hostId, activityCall, { name: unit.name }))),
+        ...(!isDead(status) && (await calls.tryCall(hostId, activityCall, { name: unit.name }))),
       })),
     );
   }

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import { msg, optionalMessage, toDetail } from '../../../protocol/messages/message.ts';
 import type { StandbyStatus } from '../../../protocol/schemas/storage/volume.ts';
 import { commandCheck } from '../../foundation/catalog/extension-points.ts';
@@ -51,7 +52,7 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
     // With automatic failover, the standby's host records it if a host without an agent goes on serving.
     const lostMs = set.isAutomatic && stateOf(set.hostId) === 'down' ? witness?.lostMs(set.hostId) : 0;
     const isStale = (standby: Standby) => context.isStale(set, standby, lostMs);
-    const isHostAlive = view.host(set.hostId)?.status === 'alive';
+    const isHostAlive = isAlive(view.host(set.hostId)?.status);
     const hasMajority = view.conditions().majority;
     const status = statusOf(records, set, name, { stateOf, ageMsOf, isStale, isHostAlive, hasMajority });
     if (set.isAutomatic || !leases.isUnconfirmed(set)) return status;

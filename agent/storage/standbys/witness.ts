@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { hasLeft, isAlive, isDead } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { HostIdSchema, Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
@@ -65,7 +66,7 @@ export class Witness {
     const { calls, records, clock, view, hostChanges, uptimeMs } = context;
     const observe = (hostId: HostId): void => {
       const untilMs = this.#aliveUntilMs.get(hostId);
-      if (view.host(hostId)?.status === 'alive') this.#aliveUntilMs.set(hostId, Number.POSITIVE_INFINITY);
+      if (isAlive(view.host(hostId)?.status)) this.#aliveUntilMs.set(hostId, Number.POSITIVE_INFINITY);
       else if (untilMs === Number.POSITIVE_INFINITY) this.#aliveUntilMs.set(hostId, clock.monotonicMs());
     };
     hostChanges.liveness.on(observe);
@@ -116,9 +117,9 @@ export class Witness {
   async opinionOf(hostId: HostId, signal: AbortSignal): Promise<Opinion> {
     const { view, clock } = this.#context;
     const host = view.host(hostId);
-    if (host?.status === 'left' || host?.record?.isShuttingDown) return 'shut-down';
+    if (hasLeft(host?.status) || host?.record?.isShuttingDown) return 'shut-down';
     if (view.intentOf(hostId)?.reboot?.mayGoDown) return 'shut-down';
-    if (host?.status !== 'dead') return 'undecided';
+    if (!isDead(host?.status)) return 'undecided';
     const responds = await this.#probe(hostId, signal);
     if (responds) this.#respondedMs.set(hostId, clock.monotonicMs());
     // A dead host counts as reachable only while an upgrade restarts its agent.

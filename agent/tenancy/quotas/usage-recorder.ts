@@ -1,3 +1,4 @@
+import { isDown } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
@@ -5,7 +6,6 @@ import { ownerRecords } from '../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
-import { isDown } from '../../foundation/hosts/core/placed-container.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { type Controller, type Result, watch } from '../../foundation/lib/controllers/controller.ts';

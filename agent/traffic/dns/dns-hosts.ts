@@ -1,3 +1,4 @@
+import { isUp } from '../../../protocol/foundation/host-status.ts';
 import type { IngressSettings } from '../../../protocol/schemas/traffic/ingress.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { isIngressHost } from '../ingress/core/route-table.ts';
@@ -16,7 +17,7 @@ export function dnsHosts(
     isBehindNat: view.isBehindNat(hostId),
     // A host that was reachable keeps serving the visitors that it has, but new ones may not get through its router.
     isIngress: isIngressHost(settings, labels) && (settings.selector.length > 0 || !view.isBehindNat(hostId)),
-    isAlive: status === 'alive' || status === 'suspect',
+    isAlive: isUp(status),
     isLeaving: (drainedBy ?? drainedAt) !== undefined || record?.isShuttingDown === true,
     hasProxyProblem: record?.proxy?.problem !== undefined,
   }));

@@ -15,6 +15,7 @@ import type { Implementations, WithExtensions } from '../../foundation/lib/exten
 import { operationWarnings } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import type { AppHealthApi } from '../../workloads/apps/api.ts';
+import type { AppsServices } from '../../workloads/apps/index.ts';
 import { createAppCheck } from '../../workloads/apps/problems.ts';
 import type { PortKey } from '../../workloads/placement/core/ports.ts';
 import { containerReadiness, hostReport, reservedPorts } from '../../workloads/runtime/extension-points.ts';
@@ -79,6 +80,7 @@ export type IngressModuleDeps = IngressAdapters &
   HostsServices &
   OperationsServices &
   RuntimeServices &
+  Pick<AppsServices, 'replicaStates'> &
   NetworkServices &
   CertificatesServices & { readonly hostId: HostId; readonly commandTable: CommandTable };
 
@@ -149,7 +151,7 @@ export function createIngressModule(base: IngressModuleDeps) {
   const routePorts = (): readonly PortKey[] => occupiedPortsOf(table());
   const adds: Implementations<typeof ingressModule.adds> = {
     // The state of an app depends on its routes, which the apps module cannot see.
-    appCheck: createAppCheck(catalog, api),
+    appCheck: createAppCheck({ ...api, replicaStates: base.replicaStates }),
     problemCheck: (state) => [...findProxyProblems(state, table()), ...findRouteProblems(api.ingress.routes({}))],
     putRoute: async (command, context) => {
       const [hashed = command] = await hashPasswords(command.stack, [command]);

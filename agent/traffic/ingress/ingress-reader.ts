@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { copyDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Route, RouteOptions, RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
@@ -103,7 +104,7 @@ export function createIngressReader({
       findBypasses(each, catalog),
     );
     const hosts = view.members().flatMap(({ hostId, status, labels }) => {
-      const address = status === 'alive' ? addressOf(hostId) : undefined;
+      const address = isAlive(status) ? addressOf(hostId) : undefined;
       return address === undefined ? [] : { address, isSelected: isIngressHost(settings, labels) };
     });
     const findings = routeFindings(reportsOf(view.members()));

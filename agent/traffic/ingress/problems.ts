@@ -1,3 +1,4 @@
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/message.ts';
 import type { Route } from '../../../protocol/schemas/traffic/route.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
@@ -10,7 +11,7 @@ export function* findProxyProblems({ view }: CheckedState, { settings }: RouteTa
   const members = view.members();
   if (!members.some(({ labels }) => isIngressHost(settings, labels)))
     yield { kind: 'route.no-host', message: msg('ingress.no-host-selected') };
-  for (const { hostId, name: host, record } of members.filter(({ status }) => status === 'alive')) {
+  for (const { hostId, name: host, record } of members.filter(({ status }) => isAlive(status))) {
     const { problem, skipped = [] } = record?.proxy ?? {};
     if (problem)
       yield {

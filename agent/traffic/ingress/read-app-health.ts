@@ -1,3 +1,4 @@
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import type { AppHealth } from '../../../protocol/schemas/foundation/health.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
@@ -65,7 +66,7 @@ function lacksProxy(view: MeshView, records: CatalogView, { stack, name }: App):
     .hosts()
     .some(
       ({ status, record, labels }) =>
-        status === 'alive' &&
+        isAlive(status) &&
         record?.proxy?.problem?.codedDetail?.code === 'ingress.proxy-failed' &&
         isIngressHost(settings, labels),
     );

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { HostIdSchema } from '../../../protocol/schemas/foundation/common.ts';
@@ -75,7 +76,7 @@ export function createRouteProbes(deps: RouteProbesDeps): () => Promise<NetworkC
     const all = [...deps.boundPorts(), ...(isIpv4Only ? [] : forwarded)].sort((a, b) => a - b);
     if (all.length === 0) return checks;
     const ports = all.slice(0, PORTS_MAX);
-    const others = view.members().filter((other) => other.hostId !== hostId && other.status === 'alive');
+    const others = view.members().filter((other) => other.hostId !== hostId && isAlive(other.status));
     for (const { hostId: otherId, name: from } of others.slice(0, HOSTS_MAX)) {
       const { open = [], blocked = [] } = (await calls.tryCall(otherId, call, { hostId, ports })) ?? {};
       const count = all.length - open.length - blocked.length;

@@ -1,7 +1,7 @@
+import { isDown } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { SubnetRecord } from '../../../protocol/schemas/traffic/network.ts';
-import { isDown } from '../../foundation/hosts/core/placed-container.ts';
 import type { HostChanges } from '../../foundation/hosts/host-changes.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { type Controllers, watch } from '../../foundation/lib/controllers/controller.ts';
@@ -114,7 +114,7 @@ export class NetworkHosts {
 
   #isSilent(hostId: HostId): boolean {
     const status = this.#deps.view.host(hostId)?.status;
-    return status !== 'alive' && status !== 'suspect';
+    return isDown(status);
   }
 }
 

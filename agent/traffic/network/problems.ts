@@ -1,3 +1,4 @@
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
 import { isAppInMaintenance } from '../../workloads/apps/problems.ts';
@@ -7,7 +8,7 @@ import type { NetworkHandle } from './network-extension.ts';
 export function* findNetworkProblems(state: CheckedState, network: Pick<NetworkHandle, 'apps'>): Generator<Finding> {
   for (const { hostId, name: host, status, record } of state.view.hosts()) {
     const { problem, isCutOff } = record?.network ?? {};
-    if (status !== 'alive' || problem === undefined) continue;
+    if (!isAlive(status) || problem === undefined) continue;
     const message = msg(isCutOff ? 'problems.host-cut-off' : 'problems.host-network', { host });
     yield { kind: 'host.network', hostId, message, evidence: fromDetail(problem) };
   }

@@ -5,6 +5,7 @@ import type { Move } from '../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { CapacityRequest, CapacityResponse } from '../../../protocol/schemas/workloads/capacity.ts';
 import type { DeploymentPlan } from '../../../protocol/schemas/workloads/plan.ts';
+import type { ReplicaState } from '../../../protocol/schemas/workloads/replica.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import type { VersionDiff } from '../../../protocol/schemas/workloads/version-diff.ts';
 import type { Revisioned } from '../../foundation/catalog/api.ts';
@@ -22,6 +23,8 @@ export interface PlanContext {
 export interface AppsApi {
   apps(stack?: string): readonly Revisioned<App>[];
   app(stack: string, name: string): Revisioned<App> | undefined;
+  /** Returns the state of each replica that an app wants. */
+  replicaStates(app: App): ReplicaState[];
   versions(stack: string, app: string): readonly Version[];
   /** Compares two versions. Returns undefined when either does not exist. */
   diffVersions(stack: string, app: string, from: number, to: number): VersionDiff | undefined;

@@ -43,6 +43,8 @@ import { MoveController } from './moves/move-controller.ts';
 import type { ObserveMovesDeps } from './moves/observe-moves.ts';
 import { rebalancePlan } from './moves/rebalance-plan.ts';
 import { appOperationKind, moveOperationKind } from './operation-kinds.ts';
+import { powerContainer } from './power-container.ts';
+import { readReplicaStates } from './read-replica-states.ts';
 import {
   appRecords,
   fileRecords,
@@ -70,6 +72,7 @@ export const appsModule = {
   adds: {
     canariesValid: commandCheck('app.deploy'),
     deployApp: commandHandler('app.deploy'),
+    powerContainer: commandHandler('container.power'),
     appOperations: operationKind('deploy', 'upgrade', 'restart', 'rollback', 'scale', 'delete-app', 'undeploy'),
     moveOperations: operationKind('drain', 'rebalance'),
     containerFiles,
@@ -118,10 +121,12 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
     name: 'apps',
     create: (stack, app, own) => new AppController(stack, app, { ...controllerDeps, auctioneer, operations, ...own }),
   });
+  const replicaStates = readReplicaStates(deps);
   const moves = new MoveController(controllerDeps);
   const adds: Implementations<typeof appsModule.adds> = {
     canariesValid: (command) => checkCanaries(hostsApi, command),
     deployApp: (command, context) => submitWithStack(deps, command, context),
+    powerContainer: (command, { signal }) => powerContainer(deps, command, signal),
     appOperations: appOperationKind(deps),
     moveOperations: moveOperationKind(deps),
     containerFiles: {
@@ -134,6 +139,7 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
   return {
     services: {
       tickVotes,
+      replicaStates,
       isAppPaused,
       auctioneer,
       specOfRequirement({ stack, app, revision = '' }: Requirement) {
@@ -146,7 +152,7 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
         moves.wake();
       },
     },
-    api: createAppsApi(deps, files, new DeploymentPlanner({ ...deps, auctioneer })),
+    api: createAppsApi(deps, files, new DeploymentPlanner({ ...deps, auctioneer }), replicaStates),
     adds,
     stop: () => auctioneer.stop(),
   };
@@ -175,7 +181,12 @@ function checkCanaries(hosts: Pick<HostsApi, 'containers'>, command: CommandOf<'
 
 export type AppsServices = ReturnType<typeof createAppsModule>['services'];
 
-function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: DeploymentPlanner): AppsApi {
+function createAppsApi(
+  deps: AppsModuleDeps,
+  files: FileContents,
+  planner: DeploymentPlanner,
+  replicaStates: AppsApi['replicaStates'],
+): AppsApi {
   const { catalog, runner } = deps;
   return {
     apps: (stack) =>
@@ -187,6 +198,7 @@ function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: Deplo
       const stored = catalog.get(appRecords.key(stack, name));
       return stored && revisioned(stored);
     },
+    replicaStates,
     versions: (stack, app) => catalog.list(versionRecords.prefix(stack, app)).map(({ value }) => value),
     diffVersions(stack, app, from, to) {
       const [before, after] = [from, to].map((number) => catalog.get(versionRecords.key(stack, app, number))?.value);

@@ -1,20 +1,18 @@
+import { hasLeft, isDead } from '../../../protocol/foundation/host-status.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
-import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/message.ts';
+import { msg, optionalMessage } from '../../../protocol/messages/message.ts';
 import { isSequential, type OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { App, AppItem } from '../../../protocol/schemas/workloads/app.ts';
 import { staleReason } from '../../../protocol/workloads/container-status.ts';
 import { isCrashLooping } from '../../../protocol/workloads/crash-loop.ts';
 import { phaseOf } from '../../../protocol/workloads/rollout-phase.ts';
 import { isJob } from '../../../protocol/workloads/run-state.ts';
-import type { Catalog } from '../../foundation/catalog/catalog.ts';
-import { RecordIndex } from '../../foundation/catalog/record-index.ts';
-import { eventRecords } from '../../foundation/events/records.ts';
 import type { PlacedContainer } from '../../foundation/hosts/core/placed-container.ts';
 import { isReachable, isSettled } from '../../foundation/hosts/core/placed-container.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
 import { causeAmong, describeDownHost, isRebooting, MAINTENANCE_MS } from '../../foundation/hosts/problems.ts';
 import { runningOperationsOf } from '../../foundation/operations/core/locks.ts';
-import type { AppHealthApi } from './api.ts';
+import type { AppHealthApi, AppsApi } from './api.ts';
 import { appRecords } from './records.ts';
 
 const isRecent = (at: string | undefined, { ageMs }: CheckedState): boolean =>
@@ -57,7 +55,7 @@ export function isInMaintenance(app: App, containers: readonly PlacedContainer[]
   const unready = containers.filter(isUnready);
   if (
     unready.some(
-      (each) => each.hostStatus === 'dead' || (each.hostEngine && each.hostStatus !== 'left') || hasFailed(each, state),
+      (each) => isDead(each.hostStatus) || (each.hostEngine && !hasLeft(each.hostStatus)) || hasFailed(each, state),
     )
   )
     return false;
@@ -65,7 +63,7 @@ export function isInMaintenance(app: App, containers: readonly PlacedContainer[]
   // Without a failure, only a user, a move or a reboot stops and starts containers.
   return unready.some((container) => {
     const { hostStatus, phase, reason, startedAt, createdAt } = container;
-    if (hostStatus === 'left') return isRebooting(container);
+    if (hasLeft(hostStatus)) return isRebooting(container);
     if (['stopping', 'removing', 'starting'].includes(phase) || reason?.code === 'host-shut-down') return true;
     return ['claimed', 'pulling', 'creating', 'running'].includes(phase) && isRecent(startedAt ?? createdAt, state);
   });
@@ -168,19 +166,15 @@ function* findOthers(
 }
 
 /** Returns the check that finds apps with missing, crashing or conflicting replicas, and rollouts that wait. */
-export function createAppCheck(catalog: Catalog, { appHealth }: AppHealthApi) {
-  const unplaced = new RecordIndex(catalog, eventRecords.prefix(), ({ kind, stack, app }) =>
-    kind === 'app.unplaced' ? [`${stack}/${app}`] : [],
-  );
+export function createAppCheck({ appHealth, replicaStates }: AppHealthApi & Pick<AppsApi, 'replicaStates'>) {
   return function* (state: CheckedState): Generator<Finding> {
     for (const { value: app } of state.records.list(appRecords.prefix())) {
       if (app.state === 'deleting' || app.sleep !== undefined || isJob(app)) continue;
       const { stack, name } = app;
       const containers = state.view.containersOf(stack, name);
       const whyUnplaced = () => {
-        const event = unplaced.get(`${stack}/${name}`).at(-1)?.value;
-        const isCurrent = event !== undefined && [app, ...containers].every(({ createdAt }) => createdAt <= event.at);
-        return isCurrent ? fromDetail({ detail: event.message, codedDetail: event.codedMessage }) : undefined;
+        const waiting = replicaStates(app).filter((each) => each.is === 'waiting');
+        return optionalMessage(waiting.find((each) => each.for === 'volume' || each.for === 'room'));
       };
       for (const found of [
         ...findMissing({ ...app, ...appHealth(app) }, containers, state, whyUnplaced),

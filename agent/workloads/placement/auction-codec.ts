@@ -88,6 +88,7 @@ const AwardHead = Type.Object({
   specHash: shortText,
   specJson: bytes(limits.recordBytes),
   assignments: Type.Array(Assignment, { maxItems: limits.replicas }),
+  stopped: Type.Array(Assignment.properties.replica, { maxItems: limits.replicas }),
 });
 
 const claimFields = {
@@ -196,13 +197,19 @@ export const bidCodec: BodyCodec<Bid> = {
 
 /** Encodes and decodes an award. The spec is sent as JSON, so that one schema validates it everywhere. */
 export const awardCodec: BodyCodec<Award> = {
-  encode({ spec, assignments, team = null, ...head }) {
+  encode({ spec, assignments, stopped = [], team = null, ...head }) {
     const specJson = Buffer.from(JSON.stringify(spec));
-    return wire.Award.encode({ ...head, team, specJson, assignments: [...assignments] }).finish();
+    return wire.Award.encode({
+      ...head,
+      team,
+      specJson,
+      assignments: [...assignments],
+      stopped: [...stopped],
+    }).finish();
   },
   decode(body) {
-    const { specJson, ...head } = required(readAward(parse(wire.Award, body)));
-    return { ...head, spec: required(readSpec(parseJson(specJson))) };
+    const { specJson, stopped, ...head } = required(readAward(parse(wire.Award, body)));
+    return { ...head, ...(stopped.length > 0 && { stopped }), spec: required(readSpec(parseJson(specJson))) };
   },
 };
 

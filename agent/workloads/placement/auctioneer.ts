@@ -1,3 +1,4 @@
+import { isUp } from '../../../protocol/foundation/host-status.ts';
 import { withoutUndefined } from '../../../protocol/foundation/setting-reader.ts';
 import { type ContainerId, type HostId, newId, type OperationId, type ReservationId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
@@ -7,6 +8,7 @@ import type { Refusal } from '../../../protocol/schemas/foundation/operation.ts'
 import type { App, Deployment } from '../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import type { Rank } from '../../../protocol/workloads/priority.ts';
+import { stoppedOf } from '../../../protocol/workloads/stopped-replicas.ts';
 import { hostItem } from '../../foundation/hosts/host-item.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
@@ -301,7 +303,7 @@ export class Auctioneer {
     if (team !== undefined && teamOf?.(stack) !== team) return [];
     return view
       .containersOf(stack, name)
-      .filter(({ hostStatus, wanted }) => (hostStatus === 'alive' || hostStatus === 'suspect') && wanted === 'running')
+      .filter(({ hostStatus, wanted }) => isUp(hostStatus) && wanted === 'running')
       .map(({ hostId }) => view.zoneOf(hostId));
   }
 
@@ -401,6 +403,7 @@ const headOf = ({ app, deployment, version }: PlacementRequest): AwardHead => ({
   cluster: deployment.cluster,
   version: version.number,
   specHash: version.specHash,
+  stopped: stoppedOf(deployment, version.number),
   spec: {
     ...resolvedSpec(version),
     ...healthyDeadlineOf(app, deployment, version.number),

@@ -105,7 +105,7 @@ export class HostAgent implements HostService {
 
   /** Gives each claim a container. Its confinement is decided now, and replaces the one in the spec. */
   #superviseClaims(award: Award, claims: readonly Claim[]): void {
-    const { supervisor, changedFiles } = this.#components;
+    const { supervisor, changedFiles, wanted } = this.#components;
     const replicas = new Map(award.assignments.map(({ containerId, replica }) => [containerId, replica]));
     const host = { ...this.#options.identity, labels: this.#state.allLabels() };
     const confinement = this.#options.confinementOf?.({ ...award, hostId: host.hostId });
@@ -114,12 +114,17 @@ export class HostAgent implements HostService {
       const replica = replicas.get(claim.containerId) ?? 0;
       const identity = identityOf(award, claim, replica, this.#options.clock.nowMs());
       const { confinedTo: _recorded, ...spec } = replicaSpec(identity, host);
-      supervisor.add({
-        ...identity,
-        spec: { ...spec, ...(confinedTo && { confinedTo }) },
-        confinement: confinement ?? { canSteerPrograms: true },
-      });
+      const isStopped = award.stopped?.includes(replica) === true && supervisor.get(claim.containerId) === undefined;
+      supervisor.add(
+        {
+          ...identity,
+          spec: { ...spec, ...(confinedTo && { confinedTo }) },
+          confinement: confinement ?? { canSteerPrograms: true },
+        },
+        isStopped ? 'stopped' : 'running',
+      );
       changedFiles.watch(identity);
+      if (isStopped) this.#components.save(wanted.set(claim.containerId, 'stopped'));
     }
   }
 
@@ -188,7 +193,11 @@ export class HostAgent implements HostService {
   /** Stops or starts a container without storing a desired state, so a new agent process starts it again. A user's stop wins. */
   setSuspended(containerId: ContainerId, isSuspended: boolean): void {
     if (this.#components.wanted.get(containerId) === 'stopped') return;
-    this.#components.supervisor.apply(containerId, { type: 'power', action: isSuspended ? 'stop' : 'start' });
+    this.#components.supervisor.apply(containerId, {
+      type: 'power',
+      action: isSuspended ? 'stop' : 'start',
+      isSuspension: true,
+    });
   }
 
   /** Pulls an image unless it is present. */

@@ -74,7 +74,7 @@ export class HostComponents {
     this.#options = options;
     this.#state = state;
     this.wanted = new DesiredStateStore(store);
-    this.last = new LastContainers(store, clock, this.#save);
+    this.last = new LastContainers(store, clock, this.save);
     this.feed = new RecordFeed(
       clock,
       () => source.record(),
@@ -297,7 +297,7 @@ export class HostComponents {
       wanted: this.wanted,
       last: this.last,
       feed: this.feed,
-      save: this.#save,
+      save: this.save,
       collectFiles: () => this.#collectFiles(),
     });
   }
@@ -316,7 +316,7 @@ export class HostComponents {
     this.#options.containerNetwork?.()?.release(container.containerId);
     const hasFiles = fromAllContainers(container.spec, ({ files, secrets }) => [files ?? secrets]).some(Boolean);
     if (hasFiles) this.#collectFiles();
-    this.#save(this.wanted.set(container.containerId, 'running'));
+    this.save(this.wanted.set(container.containerId, 'running'));
   }
 
   /** Deletes unused configuration files and secrets. A failure is retried after the next full resync. */
@@ -342,7 +342,7 @@ export class HostComponents {
   };
 
   /** Logs a failed write. The data is written with the next change, or a stale entry remains until the next start. */
-  readonly #save = (write: Promise<void>): void => {
+  readonly save = (write: Promise<void>): void => {
     write.catch((error: unknown) => this.#options.log.warn({ error }, 'failed to save container state'));
   };
 }

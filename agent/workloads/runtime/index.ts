@@ -1,22 +1,18 @@
-import { ShoalError } from '../../../protocol/errors.ts';
 import { cpuOvercommitOf } from '../../../protocol/foundation/private-cluster.ts';
 import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { HostRecord } from '../../../protocol/schemas/foundation/host.ts';
 import { teamCountOf } from '../../foundation/access/core/tenants.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
-import type { CommandResult } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
-import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { clusterRecords, hostIntentRecords } from '../../foundation/hosts/records.ts';
-import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
 import type { MeshServices } from '../../foundation/mesh/index.ts';
 import type { Transport } from '../../foundation/mesh/transport.ts';
@@ -28,7 +24,6 @@ import { extendedOptions } from './extended-options.ts';
 import { hostRule, ownHostRule } from './extension-points.ts';
 import { GuardedHostCalls, type GuardedHostCallsDeps } from './guarded-host-calls.ts';
 import { HostAgent } from './host-agent.ts';
-import type { HostCalls } from './host-calls.ts';
 import type { HostAgentOptions } from './options.ts';
 import { containerRoutes } from './routes.ts';
 import { shutDownHost } from './shut-down-host.ts';
@@ -36,7 +31,6 @@ import { shutDownHost } from './shut-down-host.ts';
 export const runtimeModule = {
   commands: runtimeCommands,
   routes: [containerRoutes],
-  adds: { powerContainer: commandHandler('container.power') },
 };
 
 /** What the runtime needs from the machine and from the agent's configuration. */
@@ -141,9 +135,6 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
     removeContainersIfEvicted();
     applyOvercommit();
   });
-  const adds: Implementations<typeof runtimeModule.adds> = {
-    powerContainer: (command, { signal }) => powerContainer(deps, hostCalls, command, signal),
-  };
 
   return {
     services: {
@@ -169,7 +160,6 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       fetchImage: host.fetchImage.bind(host),
       removeLocalContainer: (id: ContainerId, why: string): void => void host.remove(id, why),
     },
-    adds,
     metrics: runtimeMetrics(() => view.recordOf(hostId)),
     async start() {
       host.onChange((record, json) => void mesh.publishHost(record, json));
@@ -181,30 +171,6 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
 }
 
 export type RuntimeServices = ReturnType<typeof createRuntimeModule>['services'];
-
-async function powerContainer(
-  { hostsApi, view }: HostsServices,
-  hostCalls: HostCalls,
-  command: CommandOf<'container.power'>,
-  signal: AbortSignal,
-): Promise<CommandResult> {
-  const container = hostsApi.container(command.containerId);
-  if (container === undefined || container.stack !== command.stack || container.app !== command.app) {
-    throw new ShoalError(
-      'not-found',
-      msg('runtime.container-not-in-app', { app: `${command.stack}/${command.app}`, container: command.containerId }),
-    );
-  }
-  if (container.hostStatus === 'dead' || container.hostStatus === 'left') {
-    throw new ShoalError(
-      'host-unreachable',
-      msg(container.hostStatus === 'dead' ? 'runtime.host-dead' : 'runtime.host-left', { host: container.hostName }),
-    );
-  }
-  await hostCalls.power(container.hostId, container.id, command.action, { killSignal: command.signal, signal });
-  const body = view.container(command.containerId) ?? { ...container, phase: 'removing' };
-  return { body, isNew: false, replayed: false };
-}
 
 function runtimeMetrics(record: () => HostRecord | undefined): MetricDefinition[] {
   const containersByPhase = () => (record()?.containers ?? []).map(({ phase }) => [{ phase }, 1] as const);

@@ -87,9 +87,9 @@ export class Supervisor {
   }
 
   /** Adds a newly claimed container and begins to start it. */
-  add(identity: ContainerIdentity): void {
+  add(identity: ContainerIdentity, wanted: DesiredState = 'running'): void {
     if (this.#entries.has(identity.containerId)) return;
-    this.#insert(newContainer(identity));
+    this.#insert(newContainer(identity, wanted));
     this.apply(identity.containerId, { type: 'run' });
     // This is more than progress, because other members base decisions on this host's reserved capacity.
     this.#deps.changed(false);

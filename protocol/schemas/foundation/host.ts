@@ -119,6 +119,8 @@ export const ContainerState = Type.Object(
     phase: ContainerPhase,
     /** The desired state. It is `stopped` from a user's stop until the next start. */
     wanted: Type.Union([Type.Literal('running'), Type.Literal('stopped')]),
+    /** Present if it is not a user who wants it stopped, but Shoal, in order to copy or protect its volumes. */
+    suspendedAt: Type.Optional(Timestamp),
     health: Type.Union([
       Type.Literal('none'),
       Type.Literal('starting'),

@@ -20,6 +20,7 @@ import { metricsEndpointChange, storedMetricsEndpoint } from '../inspection/metr
 import { AutoscalePolicy } from '../stacks/autoscale.ts';
 import { AwaitedPorts } from '../traffic/route-health.ts';
 import { CronChange, CronPolicy } from './cron.ts';
+import { ReplicaState } from './replica.ts';
 import { Canary, CanaryTraffic, Probation, Rollout, RolloutPolicy } from './rollout.ts';
 import { extraImages, extraPlatforms, VersionSpec } from './version.ts';
 
@@ -59,6 +60,10 @@ export const Deployment = Type.Object(
     ),
     /** Covers the deployed version and the one that a failed deploy would return to. */
     ended: Type.Optional(Type.Array(EndedReplicas, { maxItems: 2 })),
+    /** The replicas that users have stopped, in the deployed version and in the one that a rollout replaces. */
+    stopped: Type.Optional(
+      Type.Array(Type.Object({ version: Type.Integer({ minimum: 1 }), replicas: replicaNumbers }), { maxItems: 2 }),
+    ),
     /** The `healthyDeadlineMs` with which each version was deployed, by version number. It overrides the app's policy. */
     healthyDeadlinesMs: Type.Optional(
       Type.Record(Type.String({ pattern: '^[0-9]{1,9}$' }), Type.Integer({ minimum: 0 })),
@@ -192,7 +197,18 @@ export const App = Type.Object(
 export type App = Type.Static<typeof App>;
 
 /** An app as the API reads it: its record, and whether it serves. */
-export const AppItem = Type.Object({ ...App.properties, ...AppHealth.properties }, { $id: 'AppItem' });
+export const AppItem = Type.Object(
+  {
+    ...App.properties,
+    ...AppHealth.properties,
+    replicaStates: Type.Optional(
+      Type.Array(ReplicaState, {
+        description: 'One for each wanted replica. A list has them only with `withReplicas`.',
+      }),
+    ),
+  },
+  { $id: 'AppItem' },
+);
 export type AppItem = Type.Static<typeof AppItem>;
 
 export const AppChange = requestBody(

@@ -53,7 +53,7 @@ const hasNetwork = async ({ client }: Turn) => (await client.list('listNetworks'
 
 /** Declares a command for one container. */
 const onContainer = (verb: 'start' | 'stop' | 'restart' | 'kill' | 'remove') =>
-  sends('actOnContainer', { ...apps, weight: 0.4 }, async ({ client, dice }) => {
+  sends('actOnContainer', { ...apps, weight: 0.4 }, async ({ client, dice, run }) => {
     const all = await client.list('listContainers');
     const fitting = all.filter(({ wanted }) => verb !== 'start' || wanted === 'stopped');
     const found = dice.among('container', fitting, ({ stack, app, replica }) => `${stack}/${app}/${replica}`);
@@ -64,6 +64,7 @@ const onContainer = (verb: 'start' | 'stop' | 'restart' | 'kill' | 'remove') =>
       request: { params: { container, verb } },
       stops: [`${stack}/${app}`],
       starts: verb === 'start' || verb === 'restart' ? [container] : [],
+      ...(verb === 'stop' && { after: run.replicaStates.expectStop(found) }),
     };
   });
 

@@ -31,11 +31,15 @@ export function watchOutages(run: Run, visitors: Visitors): () => Promise<void> 
       if (listed === undefined) continue;
       const { fork } = (await admin.get('getStack', { params: { stack } })) ?? {};
       if (flatten(listed).some((each) => explains(each) && (each.severity !== 'info' || !domain || fork))) continue;
-      const { deployments = [] } = (await admin.get('getApp', { params: { stack, app } })) ?? {};
+      const { deployments = [], replicaStates = [] } = (await admin.get('getApp', { params: { stack, app } })) ?? {};
       const containers = await admin.list('listContainers', { query: { stack, app } });
       const shouldRun = deployments.some(({ replicas, reached }) => replicas > 0 && (domain || reached?.length));
       // A user's stop is no outage, and the time that it lasts does not count.
-      if (!shouldRun || containers.some(({ wanted }) => wanted === 'stopped')) {
+      if (
+        !shouldRun ||
+        replicaStates.some(({ is }) => is === 'stopped') ||
+        containers.some(({ wanted }) => wanted === 'stopped')
+      ) {
         visitors.forgetOutage(host, target);
         continue;
       }

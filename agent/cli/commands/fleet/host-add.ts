@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import { shellQuote } from '../../../../protocol/foundation/shell-quote.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { JoinCommand } from '../../../../protocol/schemas/foundation/join-token.ts';
@@ -130,7 +131,7 @@ async function whyUnhealthy(
   session: Session,
   { name, status, engine, networkProblem, worker }: Host,
 ): Promise<string | undefined> {
-  if (status !== 'alive') return `it is ${status}`;
+  if (!isAlive(status)) return `it is ${status}`;
   if (engine.state !== 'ready') return 'its Docker engine is not responding';
   if (networkProblem !== undefined) return networkProblem.detail;
   // A worker has no tunnels before its first replica.

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { countReadyReplicas, isPhaseKnown } from '../../../../protocol/workloads/container-status.ts';
 import { nextStep } from '../../cli-error.ts';
@@ -60,7 +61,7 @@ async function showStatus(session: Session): Promise<void> {
       operations: running.map((operation) => operation.id),
     });
   }
-  const alive = hosts.filter((host) => host.status === 'alive');
+  const alive = hosts.filter((host) => isAlive(host.status));
   const sum = (pick: (host: Host) => number) => alive.reduce((total, host) => total + pick(host), 0);
   const memory = `${formatBytes(sum((host) => host.capacity.promisedBytes))} of ${formatBytes(sum((host) => host.capacity.allocatableBytes))}`;
   const fields = [

@@ -36,7 +36,7 @@ import { addPreviewCommands } from '../data/stack-previews.ts';
 import { addRenameCommand } from '../data/stack-rename.ts';
 import type { LogFlags } from '../inspection/logs.ts';
 import { printLogs, withLogFlags } from '../inspection/logs.ts';
-import { containerTable } from '../workloads/container.ts';
+import { containerTable, noteReplicas } from '../workloads/container.ts';
 import { addGitCommands } from './stack-git.ts';
 import { addRemoveCommands, listBin } from './stack-remove.ts';
 import { addStackReview } from './stack-review.ts';
@@ -271,6 +271,7 @@ async function listContainers(session: Session, _flags: object, args: readonly s
   const { name: stack } = await getStack(session, args);
   const containers = await (await session.api()).list('listContainers', { query: { stack } });
   containerTable(session, containers, `stack ${stack} has no containers`);
+  await noteReplicas(session, { stack });
 }
 
 async function showLogs(session: Session, flags: LogFlags, args: readonly string[]): Promise<void> {

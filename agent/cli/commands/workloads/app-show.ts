@@ -23,6 +23,7 @@ import { nextTickText } from '../../view/cron.ts';
 import { skippedText } from '../../view/decision.ts';
 import { count, formatAge, printableLine } from '../../view/format.ts';
 import { fetchProblems, problemLines } from '../../view/problems.ts';
+import { replicaNotes } from '../../view/replica-notes.ts';
 import { fieldLines } from '../../view/table.ts';
 import { volumeLocation, volumeName } from '../../view/volumes.ts';
 import { relatedVolumes } from '../../volume-notes.ts';
@@ -56,6 +57,7 @@ export async function showApp(session: Session, _flags: object, args: readonly s
   if (runs !== undefined) return runTable(session, runs);
   const empty = isAsleep(app) ? 'no containers; the next request wakes the app' : 'no containers';
   containerTable(session, containers, empty);
+  for (const note of replicaNotes([app], Date.now())) session.info(note);
 }
 
 type AppDetails = Awaited<ReturnType<typeof fetchDetails>>;

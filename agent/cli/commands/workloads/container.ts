@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { hasLeft } from '../../../../protocol/foundation/host-status.ts';
 import type { Container, ExtraState } from '../../../../protocol/schemas/foundation/host.ts';
 import { isPhaseKnown, staleReason } from '../../../../protocol/workloads/container-status.ts';
 import { cpuLimitOf } from '../../../../protocol/workloads/cpu.ts';
@@ -17,6 +18,7 @@ import { formatAge, formatCpu, formatMemory, printable } from '../../view/format
 import { formatAttachments } from '../../view/format-attachments.ts';
 import { hostStatusText } from '../../view/host-status.ts';
 import { amount, sources } from '../../view/progress.ts';
+import { replicaNotes } from '../../view/replica-notes.ts';
 import { type Column, fieldLines } from '../../view/table.ts';
 import { volumeProblems } from '../../view/volumes.ts';
 import { relatedVolumes } from '../../volume-notes.ts';
@@ -90,7 +92,7 @@ function describeExtra({ name, phase, exitCode, restarts }: ExtraState): string 
 }
 
 function noteOf(container: Container): string {
-  if (container.hostStatus === 'left') return 'host has shut down';
+  if (hasLeft(container.hostStatus)) return 'host has shut down';
   const why = staleReason(container);
   if (why !== undefined)
     return why === 'host-lost' ? "the host's agent is not responding" : 'Docker engine is not responding';
@@ -155,9 +157,20 @@ async function listContainers(session: Session, flags: FilterFlags, args: readon
   }
   containerTable(session, containers, 'no containers');
   if (session.options.json === true || session.options.quiet === true) return;
-  // A replica that waits for its volume may have no container to list.
+  if (flags.host === undefined) await noteReplicas(session, filter);
   const used = (await relatedVolumes(session, filter)).filter(({ users }) => users.length > 0);
   for (const problem of volumeProblems(used)) session.info(`warning: ${problem}`);
+}
+
+/** Says what the wanted replicas wait for, because they may have no container to list. `shoal stack ps` uses it too. */
+export async function noteReplicas(
+  session: Session,
+  { stack, app }: { readonly stack: string | undefined; readonly app?: string },
+): Promise<void> {
+  if (session.options.json === true || session.options.quiet === true) return;
+  const apps = await (await session.api()).list('listApps', { query: { stack, withReplicas: true } });
+  const selected = apps.filter(({ name }) => app === undefined || name === app);
+  for (const note of replicaNotes(selected, Date.now())) session.info(note);
 }
 
 async function showContainer(session: Session, _flags: object, args: readonly string[]): Promise<void> {

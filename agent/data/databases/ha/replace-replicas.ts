@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { isDown } from '../../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
@@ -56,8 +57,8 @@ export function replaceLostReplicas(deps: DatabasesDeps): void {
 function isLost({ view, clock, records }: DatabasesDeps, { hostId, isMissing }: VolumeCopy): boolean {
   const host = view.host(hostId);
   if (host === undefined || isMissing) return true;
-  const isDown = ['dead', 'left'].includes(host.status) && !isStillResponding(view.faultOf(hostId));
-  return isDown && !intentOf(records, hostId).reboot && elapsedMs(clock, host.sinceMs) >= REPLACE_AFTER_MS;
+  const isLost = isDown(host.status) && !isStillResponding(view.faultOf(hostId));
+  return isLost && !intentOf(records, hostId).reboot && elapsedMs(clock, host.sinceMs) >= REPLACE_AFTER_MS;
 }
 
 /** The primary and a synchronous standby have every commit, so only the third replica is ever replaced. */

@@ -1,3 +1,4 @@
+import { hasLeft, isAlive, isDead } from '../../../../protocol/foundation/host-status.ts';
 import type { Health, HostFault } from '../../../../protocol/schemas/foundation/health.ts';
 import type { HostRecord, Liveness } from '../../../../protocol/schemas/foundation/host.ts';
 import type { PlacedContainer } from './placed-container.ts';
@@ -26,11 +27,11 @@ export function hostFaultOf({
   hostLostMs,
   uptimeMs,
 }: HostFacts): HostFault | undefined {
-  if (hostStatus === 'left') return 'shut-down';
-  if (status === 'dead' && isWitnessed) return 'agent-down';
-  if (status === 'dead') return uptimeMs - hostLostMs > STARTUP_MS && hostLostMs < WITNESS_WAIT_MS ? 'silent' : 'lost';
+  if (hasLeft(hostStatus)) return 'shut-down';
+  if (isDead(status) && isWitnessed) return 'agent-down';
+  if (isDead(status)) return uptimeMs - hostLostMs > STARTUP_MS && hostLostMs < WITNESS_WAIT_MS ? 'silent' : 'lost';
   if (record?.engine.state === 'unreachable') return 'docker-down';
-  return hostStatus === 'alive' && record !== undefined ? undefined : 'silent';
+  return isAlive(hostStatus) && record !== undefined ? undefined : 'silent';
 }
 
 /** Returns the state of a host. A cordon or a drain does not change it. */

@@ -1,3 +1,4 @@
+import { isAlive, isDown, isUp } from '../../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { ContainerState, Liveness } from '../../../../protocol/schemas/foundation/host.ts';
 import type { HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
@@ -16,9 +17,6 @@ export interface PlacedContainer extends ContainerState {
 
 /** How long a Docker engine may be unreachable before its host counts as dead. Containers can keep running without the engine. */
 export const ENGINE_LOST_MS = 60_000;
-
-/** Checks whether a host is dead or has shut down. */
-export const isDown = (status: Liveness): boolean => status === 'dead' || status === 'left';
 
 /** Checks whether a replica on a host that is shutting down may still have a process. */
 export const mayBeRunning = ({ phase, extras = [] }: ContainerState): boolean =>
@@ -99,8 +97,7 @@ export function isConfirmedMissing(
 }
 
 /** Returns whether a container's host is reachable. Operations do not wait for other containers, which are removed when their host returns. */
-export const isReachable = ({ hostStatus }: Pick<PlacedContainer, 'hostStatus'>): boolean =>
-  hostStatus === 'alive' || hostStatus === 'suspect';
+export const isReachable = ({ hostStatus }: Pick<PlacedContainer, 'hostStatus'>): boolean => isUp(hostStatus);
 
 /** Returns whether a container has failed or is being removed. Such a container does not count as a replica. */
 export const isGone = (container: ContainerState): boolean =>
@@ -111,7 +108,7 @@ export const isSettled = (container: ContainerState): boolean => container.ready
 
 /** Returns whether a container's state is current, because its host is alive and its Docker engine responds. */
 export const isObserved = ({ hostStatus, hostEngine }: Pick<PlacedContainer, 'hostStatus' | 'hostEngine'>): boolean =>
-  hostStatus === 'alive' && hostEngine === undefined;
+  isAlive(hostStatus) && hostEngine === undefined;
 
 /**
  * Sorts containers so that the best one to keep comes first: those that are observed, then those in their desired state, then the longest

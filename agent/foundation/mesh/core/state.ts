@@ -1,3 +1,4 @@
+import { isUp } from '../../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { MeshOptions } from './events.ts';
 import { createGossip, type GossipState } from './gossip/gossip.ts';
@@ -51,7 +52,7 @@ export function createMesh({ self, startIncarnation, catalog, hosts }: MeshOptio
 /** Returns the other members that are alive or suspect, sorted by id. */
 export function runningMembers(state: MeshState): readonly HostId[] {
   state.running ??= [...state.membership.members.values()]
-    .filter(({ status }) => status === 'alive' || status === 'suspect')
+    .filter(({ status }) => isUp(status))
     .map(({ hostId }) => hostId)
     .sort();
   return state.running;

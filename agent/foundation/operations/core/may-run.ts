@@ -1,7 +1,7 @@
+import { isDead, isDown } from '../../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Liveness } from '../../../../protocol/schemas/foundation/host.ts';
 import type { SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import { isDown } from '../../hosts/core/placed-container.ts';
 
 /** How many members a steward must reach to run an operation. */
 export type Quorum = 'majority' | 'half' | 'none';
@@ -28,7 +28,7 @@ export function mayRun(
   if (quorum === 'none') return true;
   if (hasMajority || quorum === 'majority') return hasMajority;
   if (hostId !== undefined && isUp(hostId)) return true;
-  const dead = members.filter(({ status }) => status === 'dead');
+  const dead = members.filter(({ status }) => isDead(status));
   const hasHalf = members.filter(({ status }) => !isDown(status)).length * 2 >= members.length;
   return (hasHalf && !isIsolated) || dead.every(({ sinceMs }) => sinceMs <= Date.parse(createdAt));
 }

@@ -1,9 +1,9 @@
+import { isDown } from '../../../../protocol/foundation/host-status.ts';
 import { isProblemKind } from '../../../../protocol/health/problem-kinds.ts';
 import { fromDetail } from '../../../../protocol/messages/message.ts';
 import type { HostAlert } from '../../../../protocol/schemas/health/alert.ts';
 import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { isDown } from '../../../foundation/hosts/core/placed-container.ts';
 import type { CheckedState, Finding } from '../../../foundation/hosts/extension-points.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import { isRebooting } from '../../../foundation/hosts/problems.ts';

@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { hasLeft, isUp } from '../../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
@@ -46,10 +47,10 @@ function namedHosts(platform: ImagesPlatform, sender: Sender, names: readonly st
     const detail = msg('images.host-is-worker', { name });
     throw new ShoalError('invalid-request', detail, { fieldErrors: [{ pointer: '/hosts', detail }] });
   }
-  const down = found.filter((host) => !isUp(host));
+  const down = found.filter((host) => !isUp(host.status));
   if (down.length === 0) return found;
   const hosts = [...new Map(down.map((host) => [host.id, host])).values()].map(({ name, status }) =>
-    status === 'left' ? msg('images.host-left', { name }) : msg('images.host-dead', { name }),
+    hasLeft(status) ? msg('images.host-left', { name }) : msg('images.host-dead', { name }),
   );
   throw new ShoalError('conflict', msg('images.hosts-down', { hosts }), {
     fieldErrors: [{ pointer: '/hosts', detail: msg('images.field-hosts-down', { hosts }) }],
@@ -61,7 +62,7 @@ function upHosts(platform: ImagesPlatform, sender: Sender, cluster: string | und
   const found = platform
     .hosts()
     .filter((host) => abilitiesOf(host).canShareBlobs)
-    .filter((host) => isUp(host) && isVisible(sender, host) && match(host.labels, selector).ok);
+    .filter((host) => isUp(host.status) && isVisible(sender, host) && match(host.labels, selector).ok);
   if (found.length > 0) return found;
   const message = cluster === undefined ? msg('images.no-hosts-up') : msg('images.no-cluster-hosts-up', { cluster });
   const pointer = cluster === undefined ? '/hosts' : '/cluster';
@@ -81,4 +82,3 @@ function selectorOf(platform: ImagesPlatform, sender: Sender, name: string) {
 const isVisible = (sender: Sender, { id }: Host): boolean => sender.may('read', { type: 'host', host: id });
 
 /** A suspect host counts as up, because it is probably just slow. */
-const isUp = ({ status }: Host): boolean => status === 'alive' || status === 'suspect';

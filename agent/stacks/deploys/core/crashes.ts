@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { DeployRecord } from '../../../../protocol/schemas/stacks/deploy.ts';
 import { PROBATION_MS } from '../../../../protocol/stacks/deploy-history.ts';
@@ -32,10 +33,10 @@ export function findCrash(
 ): Crash | undefined {
   // An app may exit because it has lost its database.
   const isLostNeighbour = ({ app, hostStatus, hostLostMs }: PlacedContainer) =>
-    hostStatus !== 'alive' &&
+    !isAlive(hostStatus) &&
     hostLostMs < HOST_LOSS_MS &&
     apps.every(({ name }) => name !== app) &&
-    !containers.some((other) => other.app === app && other.ready && other.hostStatus === 'alive');
+    !containers.some((other) => other.app === app && other.ready && isAlive(other.hostStatus));
   if (containers.some(isLostNeighbour)) return undefined;
   const sinceMs = finishedAt === undefined ? 0 : agoMs(Date.parse(finishedAt));
   const created = apps.filter(({ change }) => change === 'create');

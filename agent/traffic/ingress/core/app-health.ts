@@ -3,6 +3,7 @@ import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { countReadyReplicas, staleReason } from '../../../../protocol/workloads/container-status.ts';
 import { countFinished } from '../../../../protocol/workloads/ended-replicas.ts';
 import { isJob } from '../../../../protocol/workloads/run-state.ts';
+import { stoppedOf } from '../../../../protocol/workloads/stopped-replicas.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 
 type Replica = Omit<PlacedContainer, 'hostLostMs'> & { readonly hostFault?: HostFault | undefined };
@@ -42,7 +43,10 @@ function healthOf(app: App, facts: AppFacts, ready: number, desired: number): He
   if (app.state === 'deleting' || facts.isStackStopped) return 'stopped';
   if (isJob(app)) return healthOfJob(app, observed);
   // A stopped container that has a replacement is not a stopped replica.
-  const stopped = count(containers) - count(containers.filter(({ wanted }) => wanted === 'running'));
+  const stopped =
+    count(containers) -
+    count(containers.filter(({ wanted }) => wanted === 'running')) +
+    countStoppedWithout(app, containers);
   const expected = desired - stopped;
   if (expected <= 0 && ready === 0) return 'stopped';
 
@@ -58,6 +62,14 @@ function healthOf(app: App, facts: AppFacts, ready: number, desired: number): He
   if (facts.hasUnseenHost && containers.length === ready) return 'unknown';
   return ready === 0 ? 'down' : 'degraded';
 }
+
+/** Counts the replicas that users have stopped, and that have lost their containers since. */
+const countStoppedWithout = ({ deployments }: App, containers: readonly Replica[]): number =>
+  deployments
+    .filter(({ homes }) => homes === undefined)
+    .flatMap((each) =>
+      stoppedOf(each).filter((n) => !containers.some((c) => c.cluster === each.cluster && c.replica === n)),
+    ).length;
 
 /** A job with a schedule sleeps between its runs. */
 function healthOfJob({ cron }: App, observed: AppFacts['containers']): Health {

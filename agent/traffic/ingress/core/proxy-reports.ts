@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import {
   copyDetail,
   type Detail,
@@ -6,6 +7,7 @@ import {
   msg,
   toDetail,
 } from '../../../../protocol/messages/message.ts';
+import type { Liveness } from '../../../../protocol/schemas/foundation/host.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { ProxyReport } from '../../../../protocol/schemas/traffic/route-health.ts';
@@ -35,10 +37,10 @@ export interface HostReport extends ProxyReport {
 
 /** Returns the reports of the live hosts that have one. */
 export const reportsOf = (
-  hosts: readonly { name: string; status: string; record?: { proxy?: ProxyReport } | undefined }[],
+  hosts: readonly { name: string; status: Liveness; record?: { proxy?: ProxyReport } | undefined }[],
 ): HostReport[] =>
   hosts.flatMap(({ name, status, record }) =>
-    status === 'alive' && record?.proxy ? { ...record.proxy, host: name } : [],
+    isAlive(status) && record?.proxy ? { ...record.proxy, host: name } : [],
   );
 
 /** Says what a proxy does without. Returns undefined if that is part of a route that no longer exists. */

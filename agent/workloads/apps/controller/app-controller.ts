@@ -1,6 +1,6 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { fromDetail, toDetail } from '../../../../protocol/messages/message.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
 import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
@@ -13,6 +13,7 @@ import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { isOfLaterChoice } from '../core/conflicts.ts';
 import { planRemoval } from '../core/deploy/plan.ts';
+import { withStops } from '../core/deploy/stops.ts';
 import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { controlledAmong } from '../core/restore-pause.ts';
 import { isAppStopped } from '../core/stopped-stacks.ts';
@@ -35,7 +36,7 @@ export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithE
   > &
     RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
-  readonly hosts: Pick<HostCalls, 'power' | 'remove' | 'listeningPorts'>;
+  readonly hosts: Pick<HostCalls, 'remove' | 'listeningPorts'>;
   readonly operations: OperationWriter;
   readonly cron: Pick<CronScheduler, 'step'>;
   readonly log: Log;
@@ -125,6 +126,7 @@ export class AppController {
     let deployments = app.deployments;
     if (isAsleep(app)) deployments = [];
     else if (isStopped) deployments = leaving;
+    await this.#forgetStops(app, deployments);
     const deployed = new Set(deployments.map((d) => d.cluster));
     await this.#removals.execute(planRemoval(own.filter((c) => !deployed.has(c.cluster))).actions);
     for (const cluster of this.#drivers.keys()) if (!deployed.has(cluster)) this.#drivers.delete(cluster);
@@ -134,6 +136,12 @@ export class AppController {
       stuck.push(...(await this.#driverOf(deployment.cluster).step(app, deployment, inCluster)));
     }
     return stuck;
+  }
+
+  /** An app that sleeps, or whose stack is stopped, wants no replicas. All of them start when it returns. */
+  async #forgetStops(app: App, active: readonly Deployment[]): Promise<void> {
+    for (const deployment of app.deployments.filter((each) => each.stopped && !active.includes(each)))
+      await this.#deps.operations.changeDeployment(app, deployment, (current) => withStops(current, []));
   }
 
   /** Masks the output in a container's reason, which operations, rollouts and events then store. */

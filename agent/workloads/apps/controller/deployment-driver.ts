@@ -14,7 +14,7 @@ import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { failedContainers, observeEnded } from '../core/deploy/lifecycle.ts';
 import type { Plan } from '../core/deploy/plan-types.ts';
-import { replacementsToStop } from '../core/deploy/replacements-to-stop.ts';
+import { observeStops, withStops } from '../core/deploy/stops.ts';
 import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { rolloutPolicyOf } from '../core/modes.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
@@ -59,7 +59,7 @@ export interface DeploymentDriverDeps extends StepContext, WithVolumePlacement {
   > &
     RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
-  readonly hosts: Pick<HostCalls, 'power' | 'listeningPorts'>;
+  readonly hosts: Pick<HostCalls, 'listeningPorts'>;
   readonly removals: Removals;
   readonly operations: OperationWriter;
   readonly readyTimes: ReadyTimes;
@@ -115,9 +115,9 @@ export class DeploymentDriver {
   async #drive(state: DeploymentState): Promise<Plan | undefined> {
     if (state.activeRollout !== undefined && this.#deps.view.conditions().isolated) return undefined;
     if (await this.#updateRecords(state)) return undefined;
-    await this.#stopReplacementsOfStopped(state);
     const awaitingPorts = await this.#planner.findReplacementsAwaitingPorts(state);
     const plan = this.#planner.plan(state, awaitingPorts);
+    if (await this.#recordStops(state, plan)) return undefined;
     await this.#removeContainers(state, plan);
     this.#placer.addStuck(this.#planner.stuckOnVolumes(state, plan));
     if (await this.#placer.placeAll(state, plan)) return undefined;
@@ -176,15 +176,12 @@ export class DeploymentDriver {
     return true;
   }
 
-  /** Keeps a replica stopped when it moves. For example, a drain replaces a container that a user has stopped, and the new one starts. */
-  async #stopReplacementsOfStopped({ containers }: DeploymentState): Promise<void> {
-    const { view, hosts, log, signal, requeueAfter } = this.#deps;
-    const stop = ({ hostId, id }: PlacedContainer) =>
-      hosts.power(hostId, id, 'stop', { signal: signal() }).catch((error: unknown) => {
-        log.debug({ container: id, error }, 'failed to stop the replacement of a stopped container; will retry');
-      });
-    const stops = await Promise.all(replacementsToStop(containers, view.conditions()).map(stop));
-    if (stops.length > 0) requeueAfter(RECHECK_MS);
+  /** Stores which replicas users have stopped. Returns true if the deployment was out of date, and so the plan too. */
+  async #recordStops({ app, deployment, containers }: DeploymentState, { order }: Plan): Promise<boolean> {
+    const stopped = observeStops({ deployment, containers, wanted: order, pending: this.#placer.pending });
+    if (canonicalJson(stopped) === canonicalJson(deployment.stopped ?? [])) return false;
+    await this.#deps.operations.changeDeployment(app, deployment, (current) => withStops(current, stopped));
+    return true;
   }
 
   /** Carries out the plan's removals. Old containers stop first only if their replacements would find a host. */

@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import type { ContainerId } from '../../../../protocol/ids.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
@@ -17,7 +18,7 @@ export class ReadyTimes {
   /** Updates the timers from the current state of all containers of the app. */
   observe(containers: readonly PlacedContainer[]): void {
     const isUp = (c: PlacedContainer) => c.ready || c.phase === 'stopped';
-    const ready = new Set(containers.filter((c) => isUp(c) && c.hostStatus === 'alive').map(({ id }) => id));
+    const ready = new Set(containers.filter((c) => isUp(c) && isAlive(c.hostStatus)).map(({ id }) => id));
     for (const id of this.#sinceMs.keys()) if (!ready.has(id)) this.#sinceMs.delete(id);
     for (const id of ready) if (!this.#sinceMs.has(id)) this.#sinceMs.set(id, this.#clock.monotonicMs());
   }

@@ -1,7 +1,9 @@
+import { isAlive, isDead } from '../../../../protocol/foundation/host-status.ts';
 import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { stoppedOf } from '../../../../protocol/workloads/stopped-replicas.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
@@ -132,8 +134,8 @@ export class ReplicaPlacer {
   #isReturning({ containers }: DeploymentState, { replicas }: PlaceAction): boolean {
     const { view } = this.#deps;
     const returning = containers.filter(({ hostId, hostStatus }) => {
-      const host = hostStatus === 'dead' && !view.abilitiesOf(hostId).isReachedDirectly ? view.host(hostId) : undefined;
-      return host?.status === 'alive' && host.record?.engine.state === 'ready';
+      const host = isDead(hostStatus) && !view.abilitiesOf(hostId).isReachedDirectly ? view.host(hostId) : undefined;
+      return isAlive(host?.status) && host.record?.engine.state === 'ready';
     });
     return returning.length > 0 && replicas.every((replica) => returning.some((each) => each.replica === replica));
   }
@@ -167,10 +169,11 @@ export class ReplicaPlacer {
     });
   }
 
-  #replicasThatMayDisplace({ app, containers }: DeploymentState, action: PlaceAction): readonly number[] {
+  #replicasThatMayDisplace({ app, deployment, containers }: DeploymentState, action: PlaceAction): readonly number[] {
     const { view, catalog } = this.#deps;
     const draining = containers.filter(({ hostId }) => view.host(hostId)?.drainedBy !== undefined);
-    return displacingReplicas(catalogViewOf(catalog), app, action, draining);
+    const stopped = stoppedOf(deployment, action.version);
+    return displacingReplicas(catalogViewOf(catalog), app, action, draining).filter((each) => !stopped.includes(each));
   }
 
   /** Leaves out the hosts on which the version has failed, and then offers them the replicas that no other host has taken. */

@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import { operationName } from '../../../../protocol/foundation/operation-messages.ts';
 import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
@@ -184,7 +185,7 @@ export class RolloutDriver {
 }
 
 function isAwaitingHealth({ hostStatus, restarts, phase, health, reason }: PlacedContainer): boolean {
-  if (hostStatus !== 'alive' || restarts > 0) return false;
+  if (!isAlive(hostStatus) || restarts > 0) return false;
   return (
     phase === 'creating' || phase === 'starting' || health === 'starting' || reason?.code === 'container-unhealthy'
   );

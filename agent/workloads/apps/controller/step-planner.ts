@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import type { ContainerId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
@@ -123,7 +124,7 @@ export class StepPlanner {
 
   #whyHeld(state: DeploymentState, container: PlacedContainer): Message {
     const { volumeHost, volumeRefusal } = this.#volumesOf(state, container.version).of(container.replica);
-    if (volumeRefusal !== undefined && container.hostStatus !== 'alive') return fromDetail(volumeRefusal);
+    if (volumeRefusal !== undefined && !isAlive(container.hostStatus)) return fromDetail(volumeRefusal);
     // NFS and plugin volumes are on no host.
     if (volumeHost === undefined) return msg('apps.stuck-no-failover');
     if (this.#isDrainMovingVolumes(container)) return msg('apps.stuck-volumes-moving');

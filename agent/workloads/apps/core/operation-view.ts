@@ -1,3 +1,4 @@
+import { isUp } from '../../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Detail } from '../../../../protocol/messages/message.ts';
 import { copyDetail, fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
@@ -108,10 +109,7 @@ function rollingProgress(
 const isIn =
   (record: AppOperationRecord, cluster: string) =>
   (container: LocatedContainer): boolean =>
-    container.appUid === record.appUid &&
-    container.cluster === cluster &&
-    container.hostStatus !== 'dead' &&
-    container.hostStatus !== 'left';
+    container.appUid === record.appUid && container.cluster === cluster && isUp(container.hostStatus);
 
 interface Progress {
   readonly steps: ReplicaStep[];
@@ -155,8 +153,7 @@ const isAffectedBy =
     (record.cluster === undefined || container.cluster === record.cluster) &&
     (isRemoval(record) || container.version === record.version) &&
     (record.runId === undefined || container.operationId === record.id) &&
-    container.hostStatus !== 'dead' &&
-    container.hostStatus !== 'left';
+    isUp(container.hostStatus);
 
 /** Splits containers into the most advanced one of each desired replica, and the rest. */
 function split(containers: readonly LocatedContainer[], wanted: number) {

@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
@@ -37,12 +38,12 @@ export function observeMoves(
         : {
             name: host.name,
             status: host.status,
-            isEngineUnreachable: host.status === 'alive' && host.record?.engine.state === 'unreachable',
+            isEngineUnreachable: isAlive(host.status) && host.record?.engine.state === 'unreachable',
             // A host without a blob store has no blobs to hand over.
             blobsLeftBytes: host.record !== undefined && blobs === undefined ? 0 : blobs?.leftBytes,
           },
     dnsWaitMs: hostId === undefined ? 0 : deps.dnsLeaveDelayMs(hostId),
-    hasOtherHosts: view.hosts().some((other) => other.hostId !== hostId && other.status === 'alive' && !other.cordoned),
+    hasOtherHosts: view.hosts().some((other) => other.hostId !== hostId && isAlive(other.status) && !other.cordoned),
     nowMs,
   };
 }

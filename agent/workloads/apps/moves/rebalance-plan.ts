@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import { isReservedForOther } from '../../../../protocol/foundation/private-cluster.ts';
 import { isUnwantedWorker } from '../../../../protocol/foundation/worker-labels.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
@@ -33,7 +34,7 @@ export function rebalancePlan(
     .hosts()
     .filter(
       ({ status, cordoned, record }) =>
-        status === 'alive' && !cordoned && record !== undefined && !record.network?.isCutOff,
+        isAlive(status) && !cordoned && record !== undefined && !record.network?.isCutOff,
     );
   const labels = new Map(taking.map((host) => [host.hostId, host.labels]));
   const records = new Map(taking.map((host) => [host.hostId, host.record]));

@@ -11,19 +11,25 @@ import { matchApps, Selector } from './selection.ts';
 const params = Type.Object({ stack: Name, app: AppName });
 
 export const appRoutes = defineRoutes<AppsPlatform>('apps', (api, { platform }) => {
-  const itemOf = (app: App): AppItem => ({ ...app, ...platform.appHealth(app) });
+  const summaryOf = (app: App): AppItem => ({ ...app, ...platform.appHealth(app) });
+  const detailsOf = (app: App): AppItem => ({ ...summaryOf(app), replicaStates: platform.replicaStates(app) });
 
   api.list('/v1/apps', {
     id: 'listApps',
     needs: ['read', 'app'],
-    query: { stack: Type.Optional(Name), selector: Type.Optional(Selector) },
+    query: {
+      stack: Type.Optional(Name),
+      selector: Type.Optional(Selector),
+      withReplicas: Type.Optional(Type.Boolean({ description: 'Add the state of each wanted replica.' })),
+    },
     item: AppItem,
     handle(request) {
       const apps = inReadableStacks(
         request,
         platform.apps(request.query.stack).map(({ item }) => item),
       );
-      const { selector } = request.query;
+      const { selector, withReplicas } = request.query;
+      const itemOf = withReplicas ? detailsOf : summaryOf;
       return selector === undefined
         ? apps.map(itemOf)
         : matchApps(platform, apps, selector).map((match) => itemOf(match.app));
@@ -41,7 +47,7 @@ export const appRoutes = defineRoutes<AppsPlatform>('apps', (api, { platform }) 
       const found = platform.app(stack, name);
       return sendItem(
         reply,
-        found && { ...found, item: itemOf(found.item) },
+        found && { ...found, item: detailsOf(found.item) },
         msg('apps.app-not-found', { stack, app: name }),
       );
     },

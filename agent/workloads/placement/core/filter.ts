@@ -1,3 +1,4 @@
+import { hasLeft, isDead } from '../../../../protocol/foundation/host-status.ts';
 import { isReservedForOther } from '../../../../protocol/foundation/private-cluster.ts';
 import { isUnwantedWorker } from '../../../../protocol/foundation/worker-labels.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
@@ -101,8 +102,8 @@ const toCandidate = (host: HostView): Candidate => ({ hostId: host.id, hostName:
 /** Returns why a host must not be asked at all, based on gossip, or undefined if it may be asked. */
 export function refuseHost(host: HostView, requirement: Requirement, limited: HostLimits): Refusal | undefined {
   const { selector, volumeHost, avoid = [], failedOn } = limited;
-  if (host.status === 'dead') return refusal(host, 'not-alive', msg('placement.host-dead'));
-  if (host.status === 'left') return refusal(host, 'not-alive', msg('placement.host-left'));
+  if (isDead(host.status)) return refusal(host, 'not-alive', msg('placement.host-dead'));
+  if (hasLeft(host.status)) return refusal(host, 'not-alive', msg('placement.host-left'));
   if (host.isShuttingDown) return refusal(host, 'not-alive', msg('placement.shutting-down'));
   const unsuitable = refuseAsUnsuitable(host, requirement, selector);
   if (unsuitable?.rule === 'not-in-cluster') return unsuitable;

@@ -125,6 +125,8 @@ export interface Award {
   /** The stack's team. An award can reach a host before the stack's owner record does. */
   readonly team?: string | undefined;
   readonly assignments: readonly Assignment[];
+  /** The replicas that users have stopped. Their containers are created, but not started. */
+  readonly stopped?: readonly number[];
 }
 
 /** The resources that a host reserves for one container, from the award until the container is removed. */

@@ -133,6 +133,8 @@ export interface ManagedContainer {
   identity: ContainerIdentity;
   lifecycle: Lifecycle;
   wanted: DesiredState;
+  /** When Shoal stopped it in order to copy or protect its volumes. The next stop or start by a user clears it. */
+  suspendedAtMs?: number | undefined;
   /** Set while the machine shuts down. `wanted` is then `stopped`, and this is what users want. */
   wantedAfterBoot?: DesiredState;
   /** Set once it must stop for a replica with a higher priority: the explanation for users. */

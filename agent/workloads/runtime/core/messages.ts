@@ -77,7 +77,12 @@ export type ContainerEvent =
   /** The machine is shutting down. */
   | { readonly type: 'shut-down' }
   // User requests
-  | { readonly type: 'power'; readonly action: Exclude<PowerAction, 'remove'>; readonly signal?: string }
+  | {
+      readonly type: 'power';
+      readonly action: Exclude<PowerAction, 'remove'>;
+      readonly signal?: string;
+      readonly isSuspension?: boolean;
+    }
   /** `why` is shown in the timeline, for example `surplus`. */
   | { readonly type: 'remove'; readonly why: string };
 

@@ -67,6 +67,7 @@ function onUp(c: ManagedContainer, seen: ObservedState, ctx: Context): Effect[] 
   if (seen.isDisconnected === true) return toRemoving(c, seen.engineId, 'disconnected');
   // Shoal never leaves a container running that should be stopped, so a user has started it with `docker start`.
   c.wanted = 'running';
+  c.suspendedAtMs = undefined;
   const effects = onPaused(c, seen.isPaused ?? false, ctx);
   return c.checkedBy === 'agent' ? effects : [...effects, ...onHealth(c, seen.health, ctx)];
 }

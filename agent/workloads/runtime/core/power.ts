@@ -30,6 +30,16 @@ export function onPower(
   }
 }
 
+/** Remembers whether Shoal or a user has asked for a stop. Only a user's stop passes to the next container of the replica. */
+export function noteSuspension(
+  c: ManagedContainer,
+  { action, isSuspension }: { readonly action: PowerAction; readonly isSuspension?: boolean },
+  ctx: Context,
+): void {
+  if (action === 'stop' && isSuspension) c.suspendedAtMs ??= ctx.nowMs;
+  else if (action !== 'kill') c.suspendedAtMs = undefined;
+}
+
 /** Stops the container until the machine has booted again. A job that has ended keeps its result. */
 export function onShutDown(c: ManagedContainer): Effect[] {
   if (c.lifecycle.phase === 'completed' || c.wantedAfterBoot !== undefined) return [];

@@ -25,6 +25,7 @@ export function report(c: ManagedContainer): ContainerState {
     ...('engineId' in lifecycle && lifecycle.engineId !== undefined ? { engineId: lifecycle.engineId } : {}),
     phase: visiblePhase(lifecycle),
     wanted: c.wantedAfterBoot ?? c.wanted,
+    ...(c.suspendedAtMs !== undefined && { suspendedAt: new Date(c.suspendedAtMs).toISOString() }),
     health: running?.health ?? 'none',
     ready: running?.isReady === true,
     restarts: c.restarts,

@@ -8,7 +8,7 @@ import { onChecked, onHealth, onStartupEnd, toChecking } from './health.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
 import { killRerun, onAbsent, onObserved } from './observed.ts';
 import { onPaused } from './pause.ts';
-import { onPower, onRemove, onShutDown } from './power.ts';
+import { noteSuspension, onPower, onRemove, onShutDown } from './power.ts';
 import {
   timelineEvent,
   toDiscarding,
@@ -77,6 +77,7 @@ export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): 
     case 'shut-down':
       return onShutDown(c);
     case 'power':
+      noteSuspension(c, event, ctx);
       return onPower(c, event.action, event.signal, ctx);
     case 'remove':
       return onRemove(c, event.why);

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/foundation/private-cluster.ts';
 import type { JoinCommand } from '../../../../protocol/schemas/foundation/join-token.ts';
 import { call } from '../../../api/client.ts';
@@ -123,7 +124,7 @@ function JoinProgress({ created }: { readonly created: JoinCommand }) {
       {hosts.map(({ id, name, status, engine, networkProblem }) => {
         if (networkProblem !== undefined)
           return <Notices key={id} of={[{ detail: `${name}: ${detailText(networkProblem)}` }]} />;
-        const isHealthy = status === 'alive' && engine.state === 'ready';
+        const isHealthy = isAlive(status) && engine.state === 'ready';
         return (
           <p key={id}>
             <Status

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { isAlive, isDown } from '../../../../protocol/foundation/host-status.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
@@ -50,14 +51,14 @@ export function HostActions({ host }: { readonly host: Host }) {
           {t(label)}
         </button>
       </IfAllowed>
-      {host.status === 'alive' && (
+      {isAlive(host.status) && (
         <IfAllowed permission="host.drain">
           <button type="button" onClick={() => openDialog(() => <Drain host={host} />)}>
             {t('drain.action')}
           </button>
         </IfAllowed>
       )}
-      {(drainedAt !== undefined || host.status === 'dead' || host.status === 'left') && (
+      {(drainedAt !== undefined || isDown(host.status)) && (
         <IfAllowed permission="host.remove">
           <button type="button" class="danger" onClick={() => openDialog(() => <Remove host={host} />)}>
             {t('host.remove')}

@@ -1,4 +1,5 @@
 import { isBehind } from '../../../../protocol/fleet/is-behind.ts';
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { formatBytes, formatCores } from '../../../../protocol/units.ts';
 import { formatCpu } from '../../../format/cpu.ts';
@@ -139,9 +140,7 @@ const columns = (
     cell: (host) => (
       <TwoLines
         detail={
-          (host.status !== 'alive' || host.drainedAt) && (
-            <Age at={host.status === 'alive' ? host.drainedAt : host.since} />
-          )
+          (!isAlive(host.status) || host.drainedAt) && <Age at={isAlive(host.status) ? host.drainedAt : host.since} />
         }
       >
         <HostStatus of={host} />

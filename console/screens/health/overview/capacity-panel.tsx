@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { HostUsage } from '../../../../protocol/schemas/inspection/usage.ts';
 import { formatBytes, formatCores } from '../../../../protocol/units.ts';
@@ -18,7 +19,7 @@ export const setAsideFacts = (all: readonly Host['capacity'][]) =>
 
 /** Shows the total, reserved and used capacity of the alive hosts. */
 export function CapacityPanel({ hosts }: { readonly hosts: readonly Host[] }) {
-  const all = hosts.filter(({ status }) => status === 'alive').map(({ capacity }) => capacity);
+  const all = hosts.filter(({ status }) => isAlive(status)).map(({ capacity }) => capacity);
   const sum = (of: (capacity: Host['capacity']) => number): number => all.reduce((total, one) => total + of(one), 0);
   const memory = {
     used: sum((c) => c.promisedBytes),

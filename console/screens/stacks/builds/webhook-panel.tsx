@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import type { BuildWebhook, WebhookDelivery } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import { refName } from '../../../../protocol/stacks/build-summary.ts';
 import { publicOrigin } from '../../../../protocol/traffic/public-origin.ts';
@@ -79,7 +80,7 @@ function Actions({ stack, definition, webhook: { isEnabled } }: Props) {
 export const usePublicOrigin = (): string =>
   publicOrigin(
     location.origin,
-    useHosts().value?.find(({ status, isBehindNat }) => status === 'alive' && !isBehindNat)?.api,
+    useHosts().value?.find(({ status, isBehindNat }) => isAlive(status) && !isBehindNat)?.api,
   );
 
 const WebhookUrl = ({ path }: { readonly path: string }) => (

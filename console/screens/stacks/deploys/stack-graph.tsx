@@ -1,4 +1,5 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
@@ -150,7 +151,7 @@ function AppCard({ stack: whole, card, volumes, onStarted }: AppCardProps) {
   const { name } = app;
   const described = apps.find((each) => each.name === name);
   const { image = '', commit } = described ?? {};
-  const isRunning = containers.some(({ phase, hostStatus }) => phase === 'running' && hostStatus === 'alive');
+  const isRunning = containers.some(({ phase, hostStatus }) => phase === 'running' && isAlive(hostStatus));
   const origin = (
     <code class="muted" title={image}>
       {commit?.slice(0, 7) ?? image.replace(/@.*/, '').split('/').at(-1)}

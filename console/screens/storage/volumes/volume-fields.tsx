@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
 import { failoverDelaysMs } from '../../../../protocol/storage/standby-age.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
@@ -19,7 +20,7 @@ interface HostFieldProps {
 export function HostField({ value, onChoice, isRequired, except }: HostFieldProps) {
   const { value: hosts = [] } = useHosts();
   const choices = hosts
-    .filter(({ id, status }) => status === 'alive' && id !== except)
+    .filter(({ id, status }) => isAlive(status) && id !== except)
     .map(({ id, name }) => ({ value: id, label: name }))
     .sort((a, b) => a.label.localeCompare(b.label, 'en', { numeric: true }));
   const none = { value: '', label: t(isRequired ? 'volume.chooseHost' : 'volume.anyHost') };

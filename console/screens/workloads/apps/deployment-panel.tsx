@@ -1,5 +1,6 @@
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import type { ReplicaState } from '../../../../protocol/schemas/workloads/replica.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useOperation } from '../../../store/lists.ts';
@@ -14,6 +15,7 @@ import { RolloutPanel } from '../../foundation/operations/rollout-panel.tsx';
 import { Steps } from '../../foundation/operations/steps.tsx';
 import { isAppOperation } from '../../foundation/operations/subject.tsx';
 import { ContainerTable } from './container-table.tsx';
+import { ReplicaNotes } from './replica-notes.tsx';
 import { ScaleDialog } from './scale-dialog.tsx';
 import { SkippedHosts } from './skipped-hosts.tsx';
 
@@ -28,11 +30,12 @@ interface DeploymentPanelProps {
   readonly isGlobal: boolean;
   readonly isAsleep: boolean;
   readonly containers: readonly Container[];
+  readonly replicaStates: readonly ReplicaState[];
 }
 
 /** Shows an app's deployment in one cluster: its containers and the current operation. */
 export function DeploymentPanel(props: DeploymentPanelProps) {
-  const { name, deployment, nameOfVersion, isGlobal, isAsleep, containers } = props;
+  const { name, deployment, nameOfVersion, isGlobal, isAsleep, containers, replicaStates } = props;
   const { cluster, version, replicas, operationId, reached = [], autoscale } = deployment;
   // A database has a fixed number of replicas, and its own way to be removed.
   const isDatabase = useDatabases().value?.some((each) => each.stack === name.stack && each.name === name.app);
@@ -111,6 +114,7 @@ export function DeploymentPanel(props: DeploymentPanelProps) {
           <ContainerTable containers={inOrder} nameOfVersion={nameOfVersion} />
         )}
       </Panel>
+      <ReplicaNotes states={replicaStates} />
       {autoscale !== undefined && <AutoscalePanel params={{ ...name, cluster }} policy={autoscale} />}
       <SkippedHosts skipped={deployment.skipped} />
     </>

@@ -40,6 +40,7 @@ function Deployments({ app, containers }: { readonly app: AppItem; readonly cont
           deployment={deployment}
           nameOfVersion={nameOfVersion}
           containers={containers.filter(({ cluster }) => cluster === deployment.cluster)}
+          replicaStates={(app.replicaStates ?? []).filter(({ cluster }) => cluster === deployment.cluster)}
         />
       ))}
     </>

@@ -1,4 +1,5 @@
 import { memo } from 'preact/compat';
+import { isDown } from '../../../../protocol/foundation/host-status.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import { formatBytes, formatCores } from '../../../../protocol/units.ts';
 import { memoryText } from '../../../format/memory.ts';
@@ -30,7 +31,7 @@ export const MapHost = memo(
     const sorted = containers.toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const { capacity } = host;
     const whole = capacity.allocatableBytes + capacity.unmanagedBytes;
-    const isGone = host.status === 'dead' || host.status === 'left';
+    const isGone = isDown(host.status);
     const look = (container: Container) => ({
       colour: colours.get(appOf(container)),
       isPicked: picked === appOf(container),

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import type { AccessAction } from '../../../../protocol/foundation/actions.ts';
+import { isAlive } from '../../../../protocol/foundation/host-status.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { call } from '../../../api/client.ts';
@@ -64,7 +65,7 @@ export function clusterMenu(
 /** Returns the menu for a container. */
 export function containerMenu(container: Container): readonly MenuItem[] {
   const { id, name, stack, app, hostId, wanted } = container;
-  const isReachable = container.hostStatus === 'alive';
+  const isReachable = isAlive(container.hostStatus);
   const act = (action: 'start' | 'stop' | 'restart'): GuardedItem => ({
     label: t(`container.${action}`),
     permission: 'container.power',

@@ -280,6 +280,13 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-file-too-large': '{size} 字节，超过每个文件 {max} 字节的上限',
   'apps.field-files-too-large': '共 {size} 字节，超过每个版本 {max} 字节的上限',
   'apps.field-app-files-too-large': '与早期版本的文件合计过大',
+  'apps.replica-given-up': '已无剩余重启次数',
+  'apps.replica-skipped': '{host} 无法运行它：{reason}',
+  'apps.replica-unplaced': '尚无主机接收它',
+  'apps.replica-awaits-rollout': '发布尚未放置它',
+  'apps.replica-pulls': '{host} 正在拉取 {image}',
+  'apps.replica-suspended': '{host} 已将其停止，以复制或保护其卷',
+  'apps.replica-host-silent': '{host} 上的代理没有响应',
   'apps.stuck-volumes-moving': '其卷尚未迁移完成；可运行 shoal op ls 查看进度',
   'apps.stuck-volumes': '其卷位于此主机上；请使用 shoal host drain --move-volumes 排空，或运行 shoal volume move',
   'apps.stuck-no-failover':

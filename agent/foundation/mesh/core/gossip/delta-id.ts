@@ -1,3 +1,4 @@
+import { isSuspect } from '../../../../../protocol/foundation/host-status.ts';
 import type { Delta } from '../messages.ts';
 
 /**
@@ -9,7 +10,7 @@ export function deltaId(delta: Delta): string {
     case 'liveness': {
       const { hostId, incarnation, status, by } = delta.update;
       const id = `l/${hostId}/${incarnation}/${status}`;
-      return status === 'suspect' ? `${id}/${by}` : id;
+      return isSuspect(status) ? `${id}/${by}` : id;
     }
     case 'host':
       return `h/${delta.record.hostId}/${delta.record.incarnation}/${delta.record.sequence}`;

@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../../protocol/foundation/host-status.ts';
 import { limits } from '../../../../../protocol/limits.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../../../protocol/schemas/foundation/host.ts';
@@ -49,7 +50,7 @@ export const lateMessage = ({ name, reason }: ContainerState, deadlineMs: number
 export function failedContainers({ app, deployment, version, operation, containers }: Observed): PlacedContainer[] {
   const { healthyDeadlineMs = HEALTHY_DEADLINE_MS } = healthyDeadlineOf(app, deployment, deployment.version);
   return containers.flatMap((c) => {
-    if (c.hostStatus !== 'alive') return [];
+    if (!isAlive(c.hostStatus)) return [];
     const isAwaited = c.operationId === operation?.id && c.version === deployment.version;
     if (c.phase === 'failed' || (isAwaited && hasGivenUp(c))) return c;
     if (c.phase !== 'running' || isFirstDeploy(deployment)) return [];

@@ -1,4 +1,6 @@
+import { isAlive } from '../../../../../protocol/foundation/host-status.ts';
 import { isReachable, isSettled, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
+import { isAtRest, replicaStateOf } from '../replica-state.ts';
 import type { Plan, PlanInput } from './plan-types.ts';
 import { isOfDeployed, isOnLostHost } from './select-containers.ts';
 import type { Slot } from './slots.ts';
@@ -45,7 +47,7 @@ function isProven(context: Context, slot: Slot): boolean {
   const container = upToDateContainerOf(input, slot);
   if (container === undefined) return isLeftForLater(context, slot);
   if (isOnLostHost(input, container)) return wasBatchProven(input);
-  return isSettled(container) && container.hostStatus === 'alive' && input.isProven(container);
+  return isAtRest(replicaStateOf({ container })) && isAlive(container.hostStatus) && input.isProven(container);
 }
 
 function isDone(context: Context, slot: Slot): boolean {
@@ -82,7 +84,8 @@ const wasBatchProven = ({ pace, deployment: { rollout } }: PlanInput): boolean =
 
 /** Checks whether a replica has no container and cannot get one, for example because the host of its volume was removed. */
 function awaitsVolume({ deployment, volumesOf, conditions }: PlanInput, slot: Slot): boolean {
-  const isEmpty = slot.desired === undefined && slot.outgoing === undefined && !slot.isPending;
-  const { volumeRefusal } = volumesOf(deployment.version).of(slot.replica);
-  return isEmpty && volumeRefusal !== undefined && !conditions.isolated;
+  const container = slot.desired ?? slot.outgoing;
+  if (container !== undefined || slot.isPending || conditions.isolated) return false;
+  const state = replicaStateOf({ container, ...volumesOf(deployment.version).of(slot.replica) });
+  return state.is === 'waiting' && state.for === 'volume';
 }

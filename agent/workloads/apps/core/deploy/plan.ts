@@ -1,6 +1,7 @@
 import type { ContainerId } from '../../../../../protocol/ids.ts';
 import { limits } from '../../../../../protocol/limits.ts';
 import type { Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
+import { stoppedOf } from '../../../../../protocol/workloads/stopped-replicas.ts';
 import {
   isConfirmedMissing,
   isReachable,
@@ -20,6 +21,7 @@ import {
 } from './select-containers.ts';
 import { separateEnded } from './separate-ended.ts';
 import { arrangeSlots, type Excess, type Slot } from './slots.ts';
+import { contradictsStops } from './stops.ts';
 
 /*
  * A plan says what to remove and to place next. It is recomputed in each step, from the desired state and the hosts' reports.
@@ -68,6 +70,8 @@ function assignToSlots(input: PlanInput, { counted, removing }: SelectedContaine
   const isSequential = [deployment, ...unreachable].some(({ version }) => volumesOf(version).isPerReplica);
   return arrangeSlots({
     ended,
+    stopped: stoppedOf(deployment),
+    contradictsStops: (c) => contradictsStops(deployment, c),
     opensUnreadyFirst: pins !== undefined || input.opensUnreadyFirst === true,
     replicas: deployment.replicas,
     numbers: pins && new Set(pins.hosts.keys()),

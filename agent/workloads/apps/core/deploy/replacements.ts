@@ -1,10 +1,11 @@
+import { isAlive } from '../../../../../protocol/foundation/host-status.ts';
 import { isPrimary } from '../../../../../protocol/workloads/held-roles.ts';
 import {
   isReachable,
-  isSettled,
   type MeshConditions,
   type PlacedContainer,
 } from '../../../../foundation/hosts/core/placed-container.ts';
+import { isAtRest, replicaStateOf } from '../replica-state.ts';
 import type { Slot } from './slots.ts';
 
 /** Controls how fast, and in which order, containers are replaced. */
@@ -125,4 +126,4 @@ export function planReplacements({
 
 /** Checks that the container is ready or was stopped by a user, and that its host is alive. */
 const isAvailable = (container: PlacedContainer | undefined): boolean =>
-  container !== undefined && isSettled(container) && container.hostStatus === 'alive';
+  container !== undefined && isAtRest(replicaStateOf({ container })) && isAlive(container.hostStatus);

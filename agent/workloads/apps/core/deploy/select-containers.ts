@@ -50,7 +50,7 @@ function isGivenUpWithHost(input: PlanInput, container: PlacedContainer): boolea
 }
 
 /**
- * Checks whether a container that a user has stopped must wait for its host, because a replacement would run. It waits until a user
+ * Checks whether a container that a user has stopped waits for its host, because a replacement would not run either. It waits until a user
  * deploys another version or drains that host.
  */
 function staysStopped(input: PlanInput, container: PlacedContainer): boolean {

@@ -49,6 +49,10 @@ export interface SlotsInput {
   readonly pending: ReadonlySet<number>;
   /** The replicas that have ended in the deployed version. They keep their slots without a container. */
   readonly ended: ReadonlySet<number>;
+  /** The replicas that users have stopped. They keep their numbers without a container. */
+  readonly stopped?: readonly number[];
+  /** Checks whether a container disagrees with its replica about a user's stop. Of duplicates, it is kept last. */
+  readonly contradictsStops?: (container: PlacedContainer) => boolean;
   readonly opensUnreadyFirst: boolean;
   /** Checks whether a container runs the deployed version. */
   readonly isNew: (container: PlacedContainer) => boolean;
@@ -67,7 +71,9 @@ export function arrangeSlots(input: SlotsInput): {
   readonly slots: readonly Slot[];
   readonly excess: readonly Excess[];
 } {
-  const byReplica = Map.groupBy([...input.counted].sort(byKeepPriority), (c) => c.replica);
+  const rankOf = (c: PlacedContainer) => Number(input.contradictsStops?.(c) === true);
+  const sorted = input.counted.toSorted((a, b) => rankOf(a) - rankOf(b) || byKeepPriority(a, b));
+  const byReplica = Map.groupBy(sorted, (c) => c.replica);
   const kept = input.numbers ?? chooseReplicas(input, byReplica);
   const surplus = [...byReplica].flatMap(([replica, all]) => (kept.has(replica) ? [] : all));
   const order = openingOrder(input, kept, byReplica);
@@ -102,7 +108,7 @@ function chooseReplicas(
     (input.usesSlots || input.counted.some((c) => c.changedFiles)) &&
     lowest.every((replica) => byReplica.get(replica)?.some(isSettled));
   if (input.isSequential || avoidsGaps) return new Set(lowest);
-  const onlyPending = [...input.pending, ...input.ended]
+  const onlyPending = [...input.pending, ...input.ended, ...(input.stopped ?? [])]
     .filter((replica) => !byReplica.has(replica))
     .sort((a, b) => a - b);
   const best = [...byReplica.values()].flatMap((all) => all.find((c) => !input.mustMove(c)) ?? all[0] ?? []);

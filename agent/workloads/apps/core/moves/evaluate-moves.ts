@@ -1,3 +1,4 @@
+import { isDead, isDown } from '../../../../../protocol/foundation/host-status.ts';
 import { problemOf } from '../../../../../protocol/foundation/problem.ts';
 import type { ContainerId, HostId } from '../../../../../protocol/ids.ts';
 import { limits } from '../../../../../protocol/limits.ts';
@@ -6,9 +7,9 @@ import type { ContainerState, Liveness } from '../../../../../protocol/schemas/f
 import type { MoveOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { StuckRecord } from '../../../../../protocol/schemas/workloads/move.ts';
 import { formatBytesRoundedDown } from '../../../../../protocol/units.ts';
-import { isDown } from '../../../../foundation/hosts/core/placed-container.ts';
 import { endOperation } from '../../../../foundation/operations/core/lifecycle.ts';
 import type { DrainVolumes } from '../deploy/version-volumes.ts';
+import { isAtRest, replicaStateOf } from '../replica-state.ts';
 
 /** A rebalance ends after this time. Containers that have not moved by then stay where they are. */
 const REBALANCE_MS = 30 * 60_000;
@@ -200,8 +201,7 @@ export function remainingMoves(
 
 function whyUnreachable(host: ObservedMoves['host']): Message | undefined {
   if (host === undefined) return msg('apps.host-not-member');
-  if (isDown(host.status))
-    return msg(host.status === 'dead' ? 'apps.host-dead' : 'apps.host-left', { host: host.name });
+  if (isDown(host.status)) return msg(isDead(host.status) ? 'apps.host-dead' : 'apps.host-left', { host: host.name });
   return host.isEngineUnreachable ? msg('apps.host-engine-unreachable', { host: host.name }) : undefined;
 }
 
@@ -231,7 +231,9 @@ export function replacementOf(
 
 function isReplaced(container: ObservedContainer, observed: ObservedMoves): boolean {
   const replacement = replacementOf(container, observed);
-  return replacement?.ready === true || replacement?.phase === 'stopped';
+  // A stopped replacement counts once it has been created.
+  const isCreated = replacement?.ready === true || replacement?.phase === 'stopped';
+  return isCreated && isAtRest(replicaStateOf({ container: replacement }));
 }
 
 const unmoved = (

@@ -1,3 +1,4 @@
+import { isAlive } from '../../../../../protocol/foundation/host-status.ts';
 import type { ListeningPorts } from '../../../../../protocol/schemas/traffic/route-health.ts';
 import type { MeshConditions, PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 
@@ -11,7 +12,7 @@ export function handovers(
   containers: readonly PlacedContainer[],
   { mustLeave }: Pick<MeshConditions, 'mustLeave'>,
 ): { readonly from: PlacedContainer; readonly to: PlacedContainer }[] {
-  const ready = containers.filter((c) => c.ready && c.phase === 'running' && c.hostStatus === 'alive');
+  const ready = containers.filter((c) => c.ready && c.phase === 'running' && isAlive(c.hostStatus));
   return ready.filter(mustLeave).flatMap((from) => {
     const to = ready.find((c) => c.replica === from.replica && c.specHash === from.specHash && !mustLeave(c));
     return to === undefined ? [] : { from, to };
