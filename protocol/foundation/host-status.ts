@@ -3,8 +3,8 @@ import type { Liveness } from '../schemas/foundation/host.ts';
 /*
  * These functions say what a host's status means. Only membership, which decides the status, compares it with a literal.
  *
- * A host is *down* if it is dead, has shut down, or is not known. That is the one definition of a host that is away: its replicas
- * wait or are replaced, and nothing is asked of it. Every other host is *up*, also a suspect, which has only missed a probe.
+ * A host is *down* if it is dead or has shut down. That is the one definition of a host that is away: its replicas
+ * wait or are replaced, and nothing is asked of it. Every other known host is *up*, also a suspect, which has only missed a probe.
  */
 
 /** The status of a host, or undefined if the host is not known. */
@@ -14,7 +14,7 @@ type Status = Liveness | undefined;
 export const isUp = (status: Status): status is 'alive' | 'suspect' => status === 'alive' || status === 'suspect';
 
 /** Checks whether a host is away. */
-export const isDown = (status: Status): status is 'dead' | 'left' | undefined => !isUp(status);
+export const isDown = (status: Liveness): status is 'dead' | 'left' => status === 'dead' || status === 'left';
 
 /** Checks whether a host is up and not suspected. Use it to choose a host or to trust its reports, never to give up on one. */
 export const isAlive = (status: Status): status is 'alive' => status === 'alive';

@@ -55,7 +55,6 @@ export const COMPLEX_FUNCTIONS: readonly string[] = [
   'agent/health/notifications/delivery/core/advance.ts sortOut',
   'agent/health/notifications/delivery/core/facts.ts volumesOn',
   'agent/health/problems/monitor/find-raised.ts findRaised',
-  'agent/images/blobs/index.ts followMembers',
   'agent/images/registry/bucket/define-bucket-uploads.ts defineBucketUploads',
   'agent/inspection/jobs/job-controller.ts #stopAndRemove',
   'agent/inspection/jobs/run-starter.ts #start',

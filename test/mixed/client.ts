@@ -107,7 +107,7 @@ export class Client {
       ...extras.headers,
     };
     const isWrite = method !== 'GET';
-    if (isWrite) this.#run.replicaStates.noteWrite(name, untyped.params?.verb);
+    if (isWrite) this.#run.replicaStates.noteWrite(name, Reflect.get(untyped.params ?? {}, 'verb'));
     const checkRole = isWrite && this.user !== 'admin' ? await watchRole(this.#run, this, name, untyped) : undefined;
     const sentAtMs = world.nowMs();
     const noteResult = isWrite ? intent.note(name, untyped, extras) : undefined;

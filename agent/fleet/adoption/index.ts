@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { isDown } from '../../../protocol/foundation/host-status.ts';
+import { isUp } from '../../../protocol/foundation/host-status.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../foundation/catalog/extension-points.ts';
@@ -84,7 +84,7 @@ export function createAdoptionModule(base: AdoptionModuleDeps) {
       const { id, hostName } = adoption;
       if (runningOperationOf(records, stack)?.id === id) return msg('adoption.starts-here', { host: hostName });
       const networks = neededNetworksOf(records, adoption, app);
-      const isLost = isDown(deps.view.host(adoption.hostId)?.status);
+      const isLost = !isUp(deps.view.host(adoption.hostId)?.status);
       return networks.length === 0 || isLost ? undefined : msg('adoption.stays-here', { host: hostName, networks });
     },
     oldContainersStopped: async ({ stack }, signal) =>

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { isDown } from '../../../protocol/foundation/host-status.ts';
+import { isUp } from '../../../protocol/foundation/host-status.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
 import type { RebootTurn } from '../../../protocol/schemas/fleet/reboot.ts';
@@ -227,7 +227,7 @@ class HostTurn {
   }
 
   get #isDown(): boolean {
-    return isDown(this.#deps.view.host(this.#host.id)?.status);
+    return !isUp(this.#deps.view.host(this.#host.id)?.status);
   }
 
   get #containers() {

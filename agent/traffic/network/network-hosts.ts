@@ -1,4 +1,4 @@
-import { isDown } from '../../../protocol/foundation/host-status.ts';
+import { isDown, isUp } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { SubnetRecord } from '../../../protocol/schemas/traffic/network.ts';
@@ -114,7 +114,7 @@ export class NetworkHosts {
 
   #isSilent(hostId: HostId): boolean {
     const status = this.#deps.view.host(hostId)?.status;
-    return isDown(status);
+    return !isUp(status);
   }
 }
 

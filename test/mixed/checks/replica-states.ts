@@ -119,7 +119,8 @@ function disagreementsOf(app: AppItem, running: readonly DockerContainer[]): Dou
   if (isTemporary(stack)) return [];
   return replicaStates.flatMap((state): Doubt | [] => {
     const own = running.filter((each) => isOf(each, uid, state.replica));
-    if (state.is === 'starting' || own.some(({ release }) => isCrashing(release))) return [];
+    const isStarting = state.is === 'starting' && own.every((each) => each.isStarting);
+    if (isStarting || own.some(({ release }) => isCrashing(release))) return [];
     const runsAsSaid = own.some(({ labels }) => labels[labelKeys.container] === state.containerId);
     if (state.is === 'running' ? runsAsSaid : own.length === 0) return [];
     const detail = `${stack}/${name}/${state.replica} is ${JSON.stringify(state)}, and runs on [${own.map(({ host }) => host)}]`;

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { isDown } from '../../../../protocol/foundation/host-status.ts';
+import { isUp } from '../../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import {
@@ -129,7 +129,7 @@ export class AccessReader {
     const { source, view } = this.#deps;
     if (hostId === this.#deps.hostId) return source.read(request, signal);
     const status = view.host(hostId)?.status;
-    if (isDown(status)) throw hostLostError(hostName, status);
+    if (!isUp(status)) throw hostLostError(hostName, status);
     return receiveRecords(
       this.#deps,
       { hostId, definition: accessLogStream, request, schema: AccessLogRecord },

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { isDown } from '../../../../protocol/foundation/host-status.ts';
+import { isUp } from '../../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { HistoryRecord, type HistoryRequest } from '../../../../protocol/schemas/inspection/log-history.ts';
@@ -116,7 +116,7 @@ export class HistoryReader {
     const { source, view } = this.#deps;
     if (hostId === this.#deps.hostId) return source.read(request, signal);
     const status = view.host(hostId)?.status;
-    if (isDown(status)) throw hostLostError(hostName, status);
+    if (!isUp(status)) throw hostLostError(hostName, status);
     return receiveRecords(this.#deps, { hostId, definition: historyStream, request, schema: HistoryRecord }, signal);
   }
 }

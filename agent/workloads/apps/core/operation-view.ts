@@ -109,7 +109,7 @@ function rollingProgress(
 const isIn =
   (record: AppOperationRecord, cluster: string) =>
   (container: LocatedContainer): boolean =>
-    container.appUid === record.appUid && container.cluster === cluster && isUp(container.hostStatus);
+    container.appUid === record.appUid && container.cluster === cluster && isUp(container.hostStatus ?? 'alive');
 
 interface Progress {
   readonly steps: ReplicaStep[];
@@ -153,7 +153,7 @@ const isAffectedBy =
     (record.cluster === undefined || container.cluster === record.cluster) &&
     (isRemoval(record) || container.version === record.version) &&
     (record.runId === undefined || container.operationId === record.id) &&
-    isUp(container.hostStatus);
+    isUp(container.hostStatus ?? 'alive');
 
 /** Splits containers into the most advanced one of each desired replica, and the rest. */
 function split(containers: readonly LocatedContainer[], wanted: number) {

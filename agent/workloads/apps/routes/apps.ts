@@ -5,6 +5,7 @@ import { type App, AppItem } from '../../../../protocol/schemas/workloads/app.ts
 import { sendItem } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { inReadableStacks } from '../../../foundation/http/permission.ts';
+import { flag } from '../../../foundation/http/schemas.ts';
 import type { AppsPlatform } from '../api.ts';
 import { matchApps, Selector } from './selection.ts';
 
@@ -20,7 +21,7 @@ export const appRoutes = defineRoutes<AppsPlatform>('apps', (api, { platform }) 
     query: {
       stack: Type.Optional(Name),
       selector: Type.Optional(Selector),
-      withReplicas: Type.Optional(Type.Boolean({ description: 'Add the state of each wanted replica.' })),
+      withReplicas: flag('Add the state of each wanted replica.'),
     },
     item: AppItem,
     handle(request) {
@@ -29,7 +30,7 @@ export const appRoutes = defineRoutes<AppsPlatform>('apps', (api, { platform }) 
         platform.apps(request.query.stack).map(({ item }) => item),
       );
       const { selector, withReplicas } = request.query;
-      const itemOf = withReplicas ? detailsOf : summaryOf;
+      const itemOf = withReplicas === 'true' ? detailsOf : summaryOf;
       return selector === undefined
         ? apps.map(itemOf)
         : matchApps(platform, apps, selector).map((match) => itemOf(match.app));

@@ -6,16 +6,18 @@ import { linkTo } from '../../../store/link.ts';
 import { useOperation } from '../../../store/lists.ts';
 import { goTo } from '../../../store/router.ts';
 import { t } from '../../../text/text.ts';
+import { Age } from '../../../ui/age.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { lazy } from '../../../ui/lazy.tsx';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
+import { type Column, Table } from '../../../ui/table.tsx';
 import { useDatabases } from '../../data/databases/display.tsx';
 import { RolloutPanel } from '../../foundation/operations/rollout-panel.tsx';
 import { Steps } from '../../foundation/operations/steps.tsx';
 import { isAppOperation } from '../../foundation/operations/subject.tsx';
 import { ContainerTable } from './container-table.tsx';
-import { ReplicaNotes } from './replica-notes.tsx';
 import { ScaleDialog } from './scale-dialog.tsx';
 import { SkippedHosts } from './skipped-hosts.tsx';
 
@@ -118,6 +120,25 @@ export function DeploymentPanel(props: DeploymentPanelProps) {
       {autoscale !== undefined && <AutoscalePanel params={{ ...name, cluster }} policy={autoscale} />}
       <SkippedHosts skipped={deployment.skipped} />
     </>
+  );
+}
+
+/** Lists the replicas that the table of containers does not explain: those that wait, and those without a container. */
+function ReplicaNotes({ states }: { readonly states: readonly ReplicaState[] }) {
+  const listed = states.filter(({ is, containerId }) => is === 'waiting' || containerId === undefined);
+  if (listed.length === 0) return null;
+  const columns: readonly Column<ReplicaState>[] = [
+    { label: t('replica.number'), cell: ({ replica }) => replica },
+    {
+      label: t('replica.why'),
+      cell: (state) => ('detail' in state ? <MessageText of={state} /> : t('replica.stopped')),
+    },
+    { label: t('replica.waitingFor'), cell: (state) => state.is === 'waiting' && <Age at={state.since} /> },
+  ];
+  return (
+    <Panel title={t('replica.notRunning')} isFlush>
+      <Table caption={t('replica.notRunning')} columns={columns} items={listed} keyOf={({ replica }) => `${replica}`} />
+    </Panel>
   );
 }
 
