@@ -100,7 +100,7 @@ export const settledAt = (mesh: MemoryMesh, app: string, count: number, hosts = 
   );
 
 /** Lists the moves that a drain of the host needs, as h1 sees them. */
-function movesOff(mesh: MemoryMesh, hostId: HostId): Move[] {
+export function movesOff(mesh: MemoryMesh, hostId: HostId): Move[] {
   return mesh
     .host(1)
     .platform.containers({ host: hostId })

@@ -1,7 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { replicaNotes } from '../../../../agent/cli/view/replica-notes.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { deployed, deployOf, drain, onEngines, onMesh, scaleOf } from '../../framework/agent-scenario.ts';
+import {
+  begin,
+  deployed,
+  deployOf,
+  drain,
+  movesOff,
+  onEngines,
+  onMesh,
+  scaleOf,
+} from '../../framework/agent-scenario.ts';
 
 const three = { hosts: 3, latencyMs: 2 };
 const volumes = [{ name: 'data', target: '/data', sharing: 'per-replica' as const }];
@@ -97,3 +106,19 @@ it('a replica whose volume is on a lost host waits for it, also once it has no c
       { is: 'waiting', for: 'volume' },
     ]);
   }));
+
+it.each([
+  ['a stopped replica stays stopped', true, 'running running stopped'],
+  ['a replica that Shoal has suspended runs again', false, 'running running running'],
+])('%s when a drain moves its volume', (_, isStopped, expected) =>
+  onMesh(three, async (mesh) => {
+    await deployed(mesh, 1, deployOf('web', 3, { volumes }));
+    const hostId = mesh.host(3).id;
+    if (isStopped) await power(mesh, 3, 'stop');
+    const id = await begin(mesh, 1, { kind: 'host.drain', hostId, moves: movesOff(mesh, hostId), moveVolumes: true });
+    expect(await mesh.finished(1, id)).toMatchObject({ state: 'succeeded' });
+    await mesh.advance(20_000);
+    expect(containers(mesh).filter((each) => each.hostId !== hostId)).toHaveLength(3);
+    expect(states(mesh)).toBe(expected);
+  }),
+);
