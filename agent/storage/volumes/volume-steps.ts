@@ -1,3 +1,4 @@
+import { stoppedOf } from '../../../protocol/workloads/stopped-replicas.ts';
 import assert from 'node:assert/strict';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
@@ -122,14 +123,15 @@ async function runTask<Input extends OnVolumes>(
 export const activeUsesOf = ({ records }: VolumesContext, { stack, input }: VolumeOperation) =>
   usesOfAll(records, stack, input.volumes)
     .filter(({ app, replicas }) => replicas > 0 && !isAsleep(app) && app.state === 'active')
-    .filter((use) => !isAppStopped(records, stack, use.app.name) && !hasEnded(use));
+    .filter((use) => !isAppStopped(records, stack, use.app.name) && !staysDown(use));
 
-/** Checks for replicas that are not started again on any host, such as a migration that has finished. */
-function hasEnded({ app, cluster, version, numbers }: Use): boolean {
+/** Checks for replicas that are not started again on any host, such as a migration that has finished, or one that a user has stopped. */
+function staysDown({ app, cluster, version, numbers }: Use): boolean {
   const deployment = app.deployments.find((each) => each.cluster === cluster);
   if (deployment === undefined || numbers.length === 0) return false;
   const { finished, failed } = endedOf(deployment, version.number);
-  return numbers.every((replica) => finished.includes(replica) || failed.includes(replica));
+  const down = [...finished, ...failed, ...stoppedOf(deployment, version.number)];
+  return numbers.every((replica) => down.includes(replica));
 }
 
 /** Returns why the apps of an operation's volumes will not become healthy on a host. */
