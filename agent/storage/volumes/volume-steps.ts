@@ -1,4 +1,3 @@
-import { stoppedOf } from '../../../protocol/workloads/stopped-replicas.ts';
 import assert from 'node:assert/strict';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
@@ -8,6 +7,7 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import { isAsleep } from '../../../protocol/stacks/sleep.ts';
 import { endedOf } from '../../../protocol/workloads/ended-replicas.ts';
+import { stoppedOf } from '../../../protocol/workloads/stopped-replicas.ts';
 import { isSettled } from '../../foundation/hosts/core/placed-container.ts';
 import type { Op } from '../../foundation/operations/op.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
