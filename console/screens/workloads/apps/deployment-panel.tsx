@@ -1,14 +1,18 @@
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import type { ReplicaState } from '../../../../protocol/schemas/workloads/replica.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useOperation } from '../../../store/lists.ts';
 import { goTo } from '../../../store/router.ts';
 import { t } from '../../../text/text.ts';
+import { Age } from '../../../ui/age.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { lazy } from '../../../ui/lazy.tsx';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
+import { type Column, Table } from '../../../ui/table.tsx';
 import { useDatabases } from '../../data/databases/display.tsx';
 import { RolloutPanel } from '../../foundation/operations/rollout-panel.tsx';
 import { Steps } from '../../foundation/operations/steps.tsx';
@@ -28,11 +32,12 @@ interface DeploymentPanelProps {
   readonly isGlobal: boolean;
   readonly isAsleep: boolean;
   readonly containers: readonly Container[];
+  readonly replicaStates: readonly ReplicaState[];
 }
 
 /** Shows an app's deployment in one cluster: its containers and the current operation. */
 export function DeploymentPanel(props: DeploymentPanelProps) {
-  const { name, deployment, nameOfVersion, isGlobal, isAsleep, containers } = props;
+  const { name, deployment, nameOfVersion, isGlobal, isAsleep, containers, replicaStates } = props;
   const { cluster, version, replicas, operationId, reached = [], autoscale } = deployment;
   // A database has a fixed number of replicas, and its own way to be removed.
   const isDatabase = useDatabases().value?.some((each) => each.stack === name.stack && each.name === name.app);
@@ -111,9 +116,29 @@ export function DeploymentPanel(props: DeploymentPanelProps) {
           <ContainerTable containers={inOrder} nameOfVersion={nameOfVersion} />
         )}
       </Panel>
+      <ReplicaNotes states={replicaStates} />
       {autoscale !== undefined && <AutoscalePanel params={{ ...name, cluster }} policy={autoscale} />}
       <SkippedHosts skipped={deployment.skipped} />
     </>
+  );
+}
+
+/** Lists the replicas that the table of containers does not explain: those that wait, and those without a container. */
+function ReplicaNotes({ states }: { readonly states: readonly ReplicaState[] }) {
+  const listed = states.filter(({ is, containerId }) => is === 'waiting' || containerId === undefined);
+  if (listed.length === 0) return null;
+  const columns: readonly Column<ReplicaState>[] = [
+    { label: t('replica.number'), cell: ({ replica }) => replica },
+    {
+      label: t('replica.why'),
+      cell: (state) => ('detail' in state ? <MessageText of={state} /> : t('replica.stopped')),
+    },
+    { label: t('replica.waitingFor'), cell: (state) => state.is === 'waiting' && <Age at={state.since} /> },
+  ];
+  return (
+    <Panel title={t('replica.notRunning')} isFlush>
+      <Table caption={t('replica.notRunning')} columns={columns} items={listed} keyOf={({ replica }) => `${replica}`} />
+    </Panel>
   );
 }
 
