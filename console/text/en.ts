@@ -913,6 +913,7 @@ export const en = {
   'plan.canRoll': 'Ready to roll out',
   'plan.cannotRoll': 'Cannot roll out right now',
   'plan.capacity': 'capacity for {replicas}',
+  'plan.estimate': 'These hosts are an estimate. The deploy asks them again.',
   'plan.fewer': 'No new replicas to place',
   'plan.fill': 'Fill in the form to preview where replicas will run.',
   'plan.fits': 'Replicas to place: {more}. All of them fit.',

@@ -29,5 +29,7 @@ export const renames = {
   'renames.app': 'the settings of app {name}',
   'renames.unhealthy':
     'These apps are not healthy after the restart: {apps}. They may still use an old name. See why with: shoal stack show {stack}',
+  'renames.former-name':
+    'Stack "{stack}" was renamed to "{name}", so this deploy creates a second stack, without its data. To update the renamed one, run: shoal up {name}',
   'renames.deploy-outdated': 'The stack was renamed while this deploy ran. Deploy it again.',
 } as const;

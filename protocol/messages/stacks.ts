@@ -99,6 +99,7 @@ export const stacks = {
   'stacks.free-port': '{app} is published on port {port} in place of {address}.',
   'stacks.default-route':
     "{app} is the default route of the ingress, over HTTP and HTTPS. It sees a private address in place of each client's address, so its own address rules must use X-Forwarded-For.",
+  'stacks.host-estimate': '{host} is only an estimate for {names}, because hosts are chosen when the deploy runs.',
   'stacks.together': '{names} run together on {host}, because they share volume "{volume}".',
   'stacks.pinned':
     '{name} is pinned to {host}, because it uses {paths} there. If the data is on another host, add the constraint node.hostname == HOST.',

@@ -24,13 +24,15 @@ export const traps = {
     '{name} can move to a host that lacks its data in {paths}, so use a volume or add the constraint host==HOST.',
   'traps.copies-ended':
     'This change turns off the standby or the backups of {volumes}, so the loss of one host can destroy that data.',
+  'traps.volume-hides-code':
+    'Volume "{volume}" hides the new files that the image of {name} has in {path}, because Docker fills a volume only once, so mount it only where the app writes its data.',
   'traps.port-opened':
     '{name} published {ports|port|ports} {ports} on one address only, and now admits everyone who can reach a host, whatever its firewall allows.',
   'traps.database-published':
     'Port {port} of the database {name} is open to everyone who can reach a host, whatever its firewall allows, so do not publish it if only apps use it.',
   'traps.isolation-ended':
     '{name} had no route out, and can now reach the internet, because it joins a network that is not internal.',
-  'traps.still-used': '{name} stops running, but the settings of {clients} still have its address.',
+  'traps.still-used': '{name} stops running, but {clients} still {clients|uses|use} it.',
   'traps.network-left':
     '{name} no longer shares a network with {peers}, so their connections fail unless you also list its earlier networks.',
   'traps.sleeps':

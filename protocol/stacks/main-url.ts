@@ -28,3 +28,9 @@ export const namedFirst = <T extends { readonly host?: string; readonly protocol
 /** Returns the URL to open after a deploy. That of an IP address is plain HTTP, because no certificate is valid for it. */
 export const urlToOpen = ({ urls }: { readonly urls: readonly string[] }): string | undefined =>
   urls.some(hasName) ? mainUrl({ urls }) : urls[0];
+
+/** Keeps the first URL of each name and path, and of each port. The others differ only in HTTPS, or in the host that they ask. */
+export function distinctUrls(urls: readonly string[]): string[] {
+  const keyOf = (url: string) => url.replace(/^https:/, 'http:').replace(/\/\/(\[.*\]|[\d.]+)(?=[:/]|$)/, '//');
+  return [...Map.groupBy(urls, keyOf).values()].flatMap((same) => same.slice(0, 1));
+}

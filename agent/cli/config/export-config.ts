@@ -10,6 +10,7 @@ import { type Kind, keysOf, STORED, type TextRule, titleOf, type Values } from '
 import { entryKinds } from './kinds/index.ts';
 import { copiedDirectories } from './kinds/read-source.ts';
 import { sourceKind } from './kinds/source.ts';
+import { manualChangeOmissions } from './manual-changes.ts';
 import { hasSection, type Mesh, type Scope } from './mesh.ts';
 import { ENV_PREFIX } from './read-text.ts';
 import {
@@ -75,7 +76,7 @@ export async function readExport(mesh: Mesh, scope: Scope): Promise<Export> {
   return {
     scope: hidden.length > 0 ? 'partial' : scope,
     entries,
-    omissions: [...hidden, ...omissions],
+    omissions: [...hidden, ...omissions, ...(await manualChangeOmissions(entries, mesh))],
     incompleteStacks,
   };
 }

@@ -30,6 +30,10 @@ export interface Live<V = Values> {
   readonly values: V;
   /** Marks what belongs to something else, such as a source. Only these fields are exported, omitted fields are kept, and it is never pruned. */
   readonly only?: readonly string[] | undefined;
+  /** The fields that differ from the stack's source. They are exported even if they have their default value. */
+  readonly overridden?: readonly string[] | undefined;
+  /** The values that omitted fields return to, besides the `resets` of its kind. They also apply if it has `only`. */
+  readonly defaults?: Values | undefined;
   /** What an export leaves out of it. */
   readonly omissions?: readonly string[] | undefined;
   /** The apps or stacks that keep it from being pruned. */
@@ -56,6 +60,16 @@ export interface Review {
   readonly notes?: readonly string[];
   /** The plan of a stack's deploy. */
   readonly plan?: StackPlan;
+  /** Marks an entry that differs from the files and stays so, as after a rollback. A note says why. */
+  readonly isHeld?: boolean;
+}
+
+/** A name in the files that the mesh lacks, and that files cannot create. */
+export interface Unknown {
+  /** Says what is missing, and how to add it. */
+  readonly reason: string;
+  /** The keys of the list that has the name. It may be a misspelling of another name there, so nothing below them is pruned. */
+  readonly list: readonly string[];
 }
 
 /** What a change needs besides the API. */
@@ -95,7 +109,9 @@ export interface Kind<V = Values> {
   /** The write operations that it stands for. */
   readonly routes: readonly RouteName[];
   read(mesh: Mesh): Promise<readonly Live<V>[]>;
-  /** Says why an entry must be skipped, because it names something that files cannot create. */
+  /** Finds a user, host or repository that an entry names, and that does not exist. */
+  unknown?(names: readonly string[], values: V, mesh: Mesh): Promise<Unknown | undefined>;
+  /** Says why an entry cannot be applied yet, although it is correct. */
   obstacle?(names: readonly string[], values: V, mesh: Mesh): Promise<string | undefined>;
   /** @throws CliError if the update would be refused */
   review?(update: Update<V>, mesh: Mesh): Promise<Review>;

@@ -1,9 +1,11 @@
 import type { ApiArgs, ApiItem, ApiResponse, CallRoute, ListRoute } from '../../../protocol/api-client.ts';
 import { namespaceOf } from '../../../protocol/images/image-reference.ts';
+import { withoutUnit } from '../../../protocol/resources/notation.ts';
 import type { Stack, StackPart } from '../../../protocol/schemas/stacks/stack.ts';
 import type { OwnedKind } from '../../../protocol/schemas/tenancy/team.ts';
 import type { Team } from '../../../protocol/schemas/tenancy/team-requests.ts';
 import type { Network } from '../../../protocol/schemas/traffic/network.ts';
+import { hasCode } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 
 /** What an export or a prune covers. */
@@ -30,6 +32,8 @@ interface MeshOptions {
   /** Whether an export shows the values of variables. It is absent in an apply. */
   readonly withValues?: boolean;
   readonly isPruning?: boolean;
+  /** The routes to which the files give a policy. */
+  readonly routesWithPolicy?: readonly { readonly names: readonly string[]; readonly targetPort: number }[];
 }
 
 /** The mesh as one caller sees it before any change. Each thing is read once. */
@@ -53,6 +57,17 @@ export class Mesh {
 
   list<N extends ListRoute>(name: N, ...args: ApiArgs<N>): Promise<ApiItem<N>[]> {
     return this.#once([name, args], () => this.api.list(name, ...(args as never)));
+  }
+
+  /** Checks whether a list lacks a name. If the caller may not read the list, the API decides when the change is sent. */
+  async lacks(list: 'listUsers' | 'listHosts' | 'listRepositories', name: string): Promise<boolean> {
+    try {
+      const items: readonly { readonly name: string }[] = await this.list(list);
+      return items.every((item) => item.name !== name);
+    } catch (error) {
+      if (hasCode(error, 'forbidden')) return false;
+      throw error;
+    }
   }
 
   /** Returns undefined if the thing does not exist. */
@@ -128,7 +143,7 @@ export const isOwnPart = ({ others = [] }: Stack, kind: StackPart['kind'], name:
 
 /** Checks whether a field of an app, or a part of that field, was changed outside the stack's source. */
 export const isOverridden = ({ overrides = [] }: Stack, app: string, field: string): boolean =>
-  overrides.some((each) => each.app === app && `${each.field}.`.startsWith(`${field}.`));
+  overrides.some((each) => each.app === app && `${each.field}.`.startsWith(`${withoutUnit(field)}.`));
 
 /** Checks whether a network is the own one of a Compose project, and no user has set anything for it. */
 export const isOfCompose = ({ name, apps, allowList }: Network): boolean =>

@@ -1,13 +1,16 @@
 import { usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { type Kind, keysOf, type Live } from './kind.ts';
+import { hasPolicy, protectedFirst, routeKind } from './kinds/app-routes.ts';
 import { entryKinds } from './kinds/index.ts';
 import { stackKind } from './kinds/stacks.ts';
+import { planManualChanges, withOwnReplicas } from './manual-changes.ts';
 import { hasSection, Mesh } from './mesh.ts';
 import { Planner, type PlanOptions } from './planner.ts';
 import type { Entry } from './read-entry.ts';
 import { type Config, invalidFiles } from './read-files.ts';
 import type { Step } from './step.ts';
+import { unknownHostIn } from './unknown-hosts.ts';
 import { exportedValues, isHidden, readEntries } from './values.ts';
 
 /*
@@ -18,14 +21,18 @@ import { exportedValues, isHidden, readEntries } from './values.ts';
  *   in their scope, or inside a stack or team that they describe. Partial files cover nothing.
  * - Deletions come last, in reverse order. A kind with `isPrunedFirst` is the exception: an old route is deleted before
  *   new routes are added, because one of them may need its address.
+ * - A name that the mesh lacks may be a misspelling, so nothing is pruned from the list that has it.
+ * - No route is served before its policy. See `kinds/app-routes.ts`.
  *
- * `planner.ts` decides what happens to each single entry.
+ * `planner.ts` decides what happens to each single entry, and `manual-changes.ts` undoes the changes that no entry describes.
  */
 
 export interface Plan {
   readonly steps: readonly Step[];
   /** What differs from the files and stays so, each with its reason. */
   readonly notes: readonly string[];
+  /** Whether the mesh has a change by hand that the steps do not undo, such as a rollback. */
+  readonly hasHeld: boolean;
 }
 
 /** What the mesh has of each kind, in the order of `entryKinds`. It is undefined for a kind that the caller may not list. */
@@ -45,15 +52,18 @@ export async function planApply(api: Api, config: Config, options: PlanOptions):
   const found = await readLiveEntries(config, mesh);
 
   const planner = new Planner(mesh, options);
-  const removals = await planRemovals(planner, findExtras(config, found, mesh), options);
+  const { known, lists } = await checkNames(planner, config, found, mesh);
+  const extras = findExtras(config, found, mesh).filter(({ keys }) => !lists.some((list) => isBelow(keys, list)));
+  const removals = await planRemovals(planner, extras, options);
   const { first = [], last = [] } = Object.groupBy(removals, ({ kind }) => (kind.isPrunedFirst ? 'first' : 'last'));
   for (const [kind, liveEntries] of found) {
     planner.steps.push(...first.filter((step) => step.kind === kind));
-    const entries = config.entries.filter((entry) => entry.kind === kind);
-    await planEntries(planner, entries, liveEntries);
+    const entries = known.filter((entry) => entry.kind === kind);
+    await planEntries(planner, await withOwnReplicas(entries, mesh), liveEntries);
+    if (kind === routeKind) await planManualChanges(planner, known, mesh);
   }
   if (planner.errors.length > 0) throw invalidFiles(planner.errors, planner.exitCode);
-  return { steps: [...planner.steps, ...last], notes: planner.notes };
+  return { steps: [...protectedFirst(planner.steps), ...last], notes: planner.notes, hasHeld: planner.hasHeld };
 }
 
 const idOf = (keys: readonly string[]): string => JSON.stringify(keys);
@@ -63,7 +73,34 @@ const sectionOf = ({ path }: Kind): string | undefined => path.split('/')[0];
 
 function readMesh(api: Api, { scope, entries }: Config, { prune }: PlanOptions): Promise<Mesh> {
   const stacks = entries.flatMap(({ kind, names }) => (kind === stackKind ? names : []));
-  return Mesh.read(api, { scope: scope === 'partial' ? undefined : scope, stacks, isPruning: prune === true });
+  const routesWithPolicy = entries.flatMap(({ kind, names, values }) =>
+    kind === routeKind && hasPolicy(values) ? { names, targetPort: Number(values.targetPort) } : [],
+  );
+  const isPruning = prune === true;
+  return Mesh.read(api, { scope: scope === 'partial' ? undefined : scope, stacks, isPruning, routesWithPolicy });
+}
+
+const isBelow = (keys: readonly string[], parent: readonly string[]): boolean =>
+  parent.every((key, depth) => key === keys[depth]);
+
+/** Reports the entries with an unknown name. Returns the entries that are not below one, and the lists that have such a name. */
+async function checkNames(planner: Planner, { entries }: Config, found: LiveEntries, mesh: Mesh) {
+  const skipped: string[][] = [];
+  const lists: (readonly string[])[] = [];
+  const isSkipped = ({ kind, names }: Entry) => skipped.some((keys) => isBelow(keysOf(kind, names), keys));
+  for (const [kind, all = []] of found) {
+    const byNames = new Map(all.map((live) => [idOf(live.names), live]));
+    for (const entry of entries.filter((each) => each.kind === kind && !isSkipped(each))) {
+      const { names, values } = entry;
+      const unknown =
+        (await kind.unknown?.(names, values, mesh)) ?? (await unknownHostIn(entry, byNames.get(idOf(names)), mesh));
+      if (unknown === undefined) continue;
+      planner.addUnknownEntry(entry, unknown);
+      skipped.push(keysOf(kind, names));
+      lists.push(unknown.list);
+    }
+  }
+  return { known: entries.filter((entry) => !isSkipped(entry)), lists };
 }
 
 /** Refuses to prune if the author of the files, or the caller, cannot see all of the scope. */
@@ -95,8 +132,9 @@ function findExtras({ scope, entries }: Config, found: LiveEntries, mesh: Mesh):
     ['stacks', 'teams'].includes(section) && isInFiles([section, name]);
   const isCovered = ({ kind, keys }: Extra) =>
     scope === 'mesh' || (!kind.isOfMeshAdmins && (mesh.isInScope(keys) || isInDescribedStackOrTeam(keys)));
-  // An entry that belongs to something else, or that an export would leave out, is not missing from the files.
-  const belongsInFiles = ({ kind, live }: Extra) => !live.only && exportedValues(kind, live) !== undefined;
+  // An entry that belongs to something else, or that an export would leave out, is not missing from the files. Only its `defaults` are.
+  const belongsInFiles = ({ kind, live }: Extra) =>
+    live.only ? live.defaults !== undefined : exportedValues(kind, live) !== undefined;
 
   return [...found]
     .flatMap(([kind, all = []]) => all.map((live) => ({ kind, live, keys: keysOf(kind, live.names) })))
@@ -105,7 +143,7 @@ function findExtras({ scope, entries }: Config, found: LiveEntries, mesh: Mesh):
 
 /** Returns the steps that prune, in the order in which they run. An app needs no step of its own if its stack is removed. */
 async function planRemovals(planner: Planner, extras: readonly Extra[], { prune }: PlanOptions): Promise<Step[]> {
-  const removable = new Set(extras.filter(({ kind }) => kind.remove).map(({ keys }) => idOf(keys)));
+  const removable = new Set(extras.filter(({ kind, live }) => kind.remove && !live.only).map(({ keys }) => idOf(keys)));
   const steps: Step[] = [];
   for (const { kind, live, keys } of extras) {
     const goesWithParent = keys.some((_, length) => removable.has(idOf(keys.slice(0, length))));

@@ -1,7 +1,17 @@
 import { exitCodes } from '../../../protocol/errors.ts';
 import { pointerKeys } from '../../../protocol/foundation/json-pointer.ts';
-import { CliError } from '../cli-error.ts';
-import { type Kind, keysOf, type Live, type Review, STORED, titleOf, type Update, type Values } from './kind.ts';
+import { CliError, usageError } from '../cli-error.ts';
+import {
+  type Kind,
+  keysOf,
+  type Live,
+  type Review,
+  STORED,
+  titleOf,
+  type Unknown,
+  type Update,
+  type Values,
+} from './kind.ts';
 import { mayResolveRefusal } from './may-resolve-refusal.ts';
 import type { Mesh } from './mesh.ts';
 import type { Entry } from './read-entry.ts';
@@ -15,6 +25,7 @@ import { isSameSetting, labelsOf, leavesOf, mapLeaves, type Path, valueAt, witho
  *   its result replaces that of the comparison.
  * - A reference that is not set keeps the stored value. It is an error if the mesh has none.
  * - Some stored values cannot be read back, such as a password. They count as unchanged, unless the user adds `--resend`.
+ * - An unknown user, host or repository is an error. With `--skip-unknown`, its entry is skipped.
  * - A missing permission is an error only if the entry differs.
  */
 
@@ -22,6 +33,7 @@ export interface PlanOptions {
   readonly prune?: boolean;
   /** Also sends the values that the mesh cannot compare. */
   readonly resend?: boolean;
+  readonly skipUnknown?: boolean;
 }
 
 /** Collects the steps, notes and errors of a plan. It changes nothing. */
@@ -30,6 +42,8 @@ export class Planner {
   readonly notes: string[] = [];
   readonly errors: string[] = [];
   exitCode: number = exitCodes.usage;
+  /** Whether something differs from the files, and no step changes it. */
+  hasHeld = false;
   readonly #mesh: Mesh;
   readonly #options: PlanOptions;
 
@@ -62,6 +76,29 @@ export class Planner {
     if (isDifferent || hasIncomparable || kind.isAlwaysReviewed) await this.#addReviewedEntry(entry, comparison);
   }
 
+  /** Reports an entry that names something which does not exist. */
+  addUnknownEntry(entry: Entry, { reason }: Unknown): void {
+    if (this.#options.skipUnknown) this.#note(entry, `is skipped: ${reason}`);
+    else this.#refuse(entry, usageError(reason, 'to apply the rest: shoal apply --skip-unknown'));
+  }
+
+  /** Notes something that differs from the files, and stays so. */
+  hold(note: string): void {
+    this.notes.push(note);
+    this.hasHeld = true;
+  }
+
+  /** Adds a step that an entry needs besides its own. A refusal of its dry run is an error of that entry. */
+  async addStepOf(entry: Entry, plan: () => Promise<Step>): Promise<void> {
+    if (!this.#mayChange(entry.kind)) return this.#refuse(entry, permissionError(entry.kind));
+    try {
+      this.steps.push(await plan());
+    } catch (error) {
+      if (!(error instanceof CliError) || error.exitCode === exitCodes.unreachable) throw error;
+      this.#refuse(entry, error);
+    }
+  }
+
   /** Reports an entry whose live values the caller may not read. One without values only leads to others, and is no error. */
   addUnreadableEntry({ kind, names, values, locate }: Entry): void {
     if (Object.keys(values).length === 0) return;
@@ -72,11 +109,12 @@ export class Planner {
   async removalOf(kind: Kind, live: Live): Promise<Step | undefined> {
     const { names } = live;
     const { update, differing } = compare({ kind, names, values: {} }, live);
-    if (kind.isImplicit && differing.length === 0) return undefined;
+    const isReset = kind.isImplicit || live.only !== undefined;
+    if (isReset && differing.length === 0) return undefined;
     const reason = this.#reasonToKeep(kind, live);
     if (reason !== undefined) return this.#note({ kind, names }, `is not in the files, and ${reason}`);
     if (!this.#mayChange(kind)) this.errors.push(`${titleOf(kind, names)}: ${permissionError(kind).message}`);
-    if (!kind.isImplicit) return this.#deletionOf(kind, live, update);
+    if (!isReset) return this.#deletionOf(kind, live, update);
     const review = await kind.review?.(update, this.#mesh);
     return this.#stepOf(kind, update, differing, review ?? {});
   }
@@ -86,6 +124,7 @@ export class Planner {
     const { update, differing, isNew, hasIncomparable } = comparison;
     const review = await this.#review(entry, update);
     if (review === undefined) return;
+    if (review.isHeld) this.hasHeld = true;
 
     const isResent = this.#options.resend && hasIncomparable && differing.length === 0;
     const changed = review.changed ?? (isResent ? Object.keys(update.written) : differing);
@@ -114,7 +153,8 @@ export class Planner {
     }
   }
 
-  #reasonToKeep(kind: Kind, { usedBy = [] }: Live): string | undefined {
+  #reasonToKeep(kind: Kind, { usedBy = [], only }: Live): string | undefined {
+    if (only) return this.#options.prune ? undefined : 'keeps its settings; to reset them: shoal apply --prune';
     if (!kind.isImplicit && kind.remove === undefined) return 'is never deleted this way';
     if (!this.#options.prune) return 'stays; to delete it: shoal apply --prune';
     if (usedBy.length > 0) return `stays while it is used by ${[...new Set(usedBy)].join(', ')}`;
@@ -218,7 +258,7 @@ function compare(
   // A text equals any stored value that the mesh does not return.
   const comparable = mapLeaves(written, (leaf, path) => (leaf !== null && storedAt(path) === STORED ? STORED : leaf));
   // Omitted fields are reset, unless the entry belongs to something else, such as a source.
-  const defaults = live?.only ? {} : resets;
+  const defaults = { ...(live?.only ? {} : resets), ...live?.defaults };
   const wanted = { ...defaults, ...written };
   const compared = { ...defaults, ...comparable };
   const differing = Object.keys(wanted).filter(

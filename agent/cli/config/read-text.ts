@@ -53,8 +53,10 @@ function referencedText(bytes: Buffer, rule: TextRule): TextResult {
 /** Returns the content of a value that is written in place, if its rule allows that. */
 function bytesInPlace(value: unknown, { level }: TextRule): Buffer | undefined {
   if (typeof value === 'string' && level !== 'secret') return Buffer.from(value);
-  const [[key, text] = []] = isMapping(value) ? Object.entries(value) : [];
-  return level === 'file' && key === 'base64' && typeof text === 'string' ? Buffer.from(text, 'base64') : undefined;
+  if (level !== 'file' || !isMapping(value) || typeof value.base64 !== 'string') return undefined;
+  const other = Object.keys(value).find((key) => key !== 'base64');
+  if (other !== undefined) throw usageError(`unknown key ${other} beside base64`);
+  return Buffer.from(value.base64, 'base64');
 }
 
 function parseReference(value: unknown, { level }: TextRule): { type: 'env' | 'file'; name: string } {

@@ -209,7 +209,7 @@ export async function runApply(session: Session, flags: ApplyFileFlags): Promise
   for (const { name } of await (await session.api()).list('listStacks', { query: { bin: true } }))
     if (config.entries.some(({ kind, names }) => kind === stackKind && names[0] === name))
       await offerUndelete(session, flags, name);
-  const { steps, notes } = await planApply(await session.api(), config, flags);
+  const { steps, notes, hasHeld } = await planApply(await session.api(), config, flags);
   if (files[0]?.path !== MAIN_FILE) refuseLoneMainFile(config, steps);
   if (session.options.json) {
     const described = steps.map((step) => {
@@ -227,6 +227,7 @@ export async function runApply(session: Session, flags: ApplyFileFlags): Promise
     session.jsonLine({ steps: described, notes });
   } else if (!session.options.quiet) session.lines(steps.flatMap((step) => stepLines(step, session.paint)));
   for (const note of notes) session.info(`note: ${printableLine(note)}`);
+  if (hasHeld && flags.dryRun) session.exitCode = exitCodes.differs;
   if (steps.length === 0) return session.info('nothing to change');
   if (flags.dryRun) {
     session.exitCode = exitCodes.differs;

@@ -107,9 +107,13 @@ function trim(value: unknown, schema: Schema): unknown {
 export const trimmed = ({ schema }: Pick<Kind, 'schema'>, values: Values): Values => trim(values, schema) as Values;
 
 /** Returns what an export has of an entry, or undefined if it has nothing to say. */
-export function exportedValues(kind: Kind, { values, only }: Live): Values | undefined {
+export function exportedValues(kind: Kind, { values, only, overridden = [] }: Live): Values | undefined {
   const isSet = (name: string) => kind.exportsResets || !isSameSetting(values[name], kind.resets?.[name]);
   const entries = Object.entries(values).filter(([name]) => isSet(name) && (only?.includes(name) ?? true));
+  for (const name of overridden) {
+    const value = values[name] ?? kind.resets?.[name];
+    if (value !== undefined && !isEmpty(value) && entries.every(([key]) => key !== name)) entries.push([name, value]);
+  }
   return entries.length === 0 && (only || kind.isImplicit) ? undefined : Object.fromEntries(entries);
 }
 

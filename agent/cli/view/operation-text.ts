@@ -49,10 +49,10 @@ export function noteLines(
 /** Describes a rollout's progress and what it is waiting for. */
 function rolloutLines({ rollout, replicas, stack, app }: AppOperation): string[] {
   if (rollout === undefined) return [];
-  const { phase, open, proven, from, to, paused, stopFirst, reverting } = rollout;
+  const { phase, strategy, open, proven, from, to, paused, stopFirst, reverting } = rollout;
   const name = `${stack}/${app}`;
   return [
-    `${phase}: v${from.version} -> v${to}, ${open} of ${replicas ?? open} replicas updated or updating, ${proven} healthy`,
+    `${phase === 'rolling' ? strategy : phase}: v${from.version} -> v${to}, ${open} of ${replicas ?? open} replicas updated or updating, ${proven} healthy`,
     ...(stopFirst === undefined ? [] : [`old containers stop first: ${printableLine(stopFirst)}`]),
     ...(reverting === undefined ? [] : [`rolling back: ${printableLine(reverting.detail)}`]),
     ...(paused === undefined

@@ -54,6 +54,7 @@ function auctionLines(
     paint(placed.length === wanted.length ? 'strong' : 'bad', isBatch ? `${heading} in the first batch` : heading),
     ...(isAllOrNothing ? [`  there is capacity for only ${freeSlots}, and a deploy places all replicas or none`] : []),
     ...places,
+    ...(places.length > 0 ? ['  these hosts are an estimate; the deploy asks them again'] : []),
     ...notes.map(({ detail }) => `  ${printableLine(detail)}`),
     ...(offers.length === 0 ? [] : ['', ...offerLines(offers, paint)]),
     ...(refusals.length === 0 ? [] : ['', 'Refusals', ...refusalLines(refusals, paint)]),

@@ -1,4 +1,5 @@
 import type { Stack, StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
+import { distinctUrls } from '../../../protocol/stacks/main-url.ts';
 import type { Paint } from './paint.ts';
 import { fieldLines, tableLines } from './table.ts';
 
@@ -12,7 +13,7 @@ export const stackPlanLines = ({ apps }: StackPlan, paint: Paint): string[] =>
       { title: 'CHANGE', cell: ({ change }) => change },
       { title: 'REPLICAS', cell: ({ mode, replicas }) => (mode === 'replicated' ? replicas : mode) },
       { title: 'IMAGE', cell: shortImage },
-      { title: 'URL', cell: ({ urls }) => urls[0] },
+      { title: 'URL', cell: ({ urls }) => (urls.length > 0 ? distinctUrls(urls).join(' ') : undefined) },
     ],
     apps,
     paint,

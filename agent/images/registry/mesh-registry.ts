@@ -31,6 +31,7 @@ import type { AuditedGate } from './audited-gate.ts';
 import type { BucketObjects } from './bucket/bucket-objects.ts';
 import { checkTeamStorage } from './check-team-storage.ts';
 import { revisionOfConfig } from './core/annotations.ts';
+import { copiesOfConfig } from './core/copied-paths.ts';
 import { mayPull } from './core/image-access.ts';
 import { artifactTypeOf, platformText } from './core/manifest-facts.ts';
 import { isImageConfig } from './core/media-types.ts';
@@ -172,7 +173,7 @@ export class MeshRegistry implements RegistryBackend {
     const config = await this.#readConfig(facts);
     const revision = facts.revision ?? revisionOfConfig(config);
     const platform = platformText(config);
-    const manifest = { ...facts, ...(revision && { revision }), ...(platform && { platform }) };
+    const manifest = { ...facts, ...withoutUndefined({ revision, platform, copies: copiesOfConfig(config) }) };
     await this.#run({ kind: 'image.push', repository, manifest, ...withoutUndefined({ tag, builtBy }) }, caller);
     this.#pending.referenced(
       repository,

@@ -16,6 +16,7 @@ import { createMask, joinMasks, type Mask } from './core/review/mask.ts';
 import type { ReviewInput } from './core/review/review-plan.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
+import { dependenciesOf } from './present.ts';
 import { chunkRecords } from './records.ts';
 import { keyedHash } from './resolve-document.ts';
 import { readableSource } from './source/stored-source.ts';
@@ -92,6 +93,7 @@ export function reviewInputOf(deps: StacksDeps, stack: string, source?: StackSou
     mask: source ? joinMasks(mask, maskOf(source)) : mask,
     keyedHash: (value) => keyedHash(deps, [stack, value]),
     secrets: secretCodecOf(deps, stack),
+    readDependencies: () => dependenciesOf(deps, stack),
   };
 }
 

@@ -1,6 +1,4 @@
-import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { upstreamOf } from '../../../protocol/images/image-reference.ts';
 import type { Deploy } from '../../../protocol/schemas/stacks/deploy.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
 import type { DeployState, StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
@@ -8,7 +6,6 @@ import { namedFirst, sitesFirst } from '../../../protocol/stacks/main-url.ts';
 import { countFinished } from '../../../protocol/workloads/ended-replicas.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
-import { manifestRecords } from '../../images/registry/records.ts';
 import { liveRoutes } from '../../traffic/ingress/core/live-routes.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { modeOf } from '../../workloads/apps/core/modes.ts';
@@ -16,12 +13,14 @@ import { deployStateOf, withoutDeploys } from '../../workloads/apps/core/stacks.
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import { presentBin } from './core/bin.ts';
+import { type Dependencies, dependenciesIn } from './core/dependencies.ts';
 import { union } from './core/inventory.ts';
 import { databasesOf, otherAppsOf } from './core/others.ts';
 import { deploysOf, withGit } from './core/push-states.ts';
 import { hasReleaseCommandJob, releaseCommandJobOf } from './core/release-command-jobs.ts';
 import { stackHealthOf } from './core/stack-health.ts';
 import { runningOperationOf } from './core/stacks.ts';
+import { manifestsOf } from './core/version-manifests.ts';
 import type { StacksDeps } from './deps.ts';
 import { latestStackApps } from './stored-changes.ts';
 
@@ -58,11 +57,7 @@ function hostUrlsOf({ view }: StacksDeps, stack: string, app: string): string[] 
 function commitOf(view: CatalogView, stack: string, name: string): string | undefined {
   const app = readApp(view, stack, name);
   const version = app && readVersion(view, app, app.deployments[0]?.version ?? app.latestVersion);
-  const [repository = '', digest] = version?.resolvedImage?.split('@') ?? [];
-  if (digest === undefined || upstreamOf(repository) !== undefined) return undefined;
-  const read = (each: string) => view.get(manifestRecords.key(repository, each as Digest));
-  const manifests = [digest, ...(read(digest)?.manifests ?? []).map((child) => child.digest)].map(read);
-  return manifests.find((manifest) => /^[0-9a-f]{7,64}$/.test(manifest?.revision ?? ''))?.revision;
+  return manifestsOf(view, version).find(({ revision = '' }) => /^[0-9a-f]{7,64}$/.test(revision))?.revision;
 }
 
 /** Returns the history of a stack as the API shows it. */
@@ -73,8 +68,6 @@ export function presentDeploys(view: CatalogView, stack: string): Deploy[] {
   );
 }
 
-type Dependencies = ReadonlyMap<string, string[] | undefined>;
-
 /** Reading a change set means decrypting it, and the console reloads stacks whenever a container changes. */
 const dependencyCache = new WeakMap<DeployState, Dependencies>();
 
@@ -83,9 +76,7 @@ export function dependenciesOf(deps: StacksDeps, name: string): Dependencies {
   const stack = deployStateOf(deps.records, name);
   if (stack === undefined) return new Map();
   try {
-    const dependencies =
-      dependencyCache.get(stack) ??
-      new Map(latestStackApps(deps, name).map(({ name, dependsOn }) => [name, dependsOn?.map(({ app }) => app)]));
+    const dependencies = dependencyCache.get(stack) ?? dependenciesIn(latestStackApps(deps, name));
     dependencyCache.set(stack, dependencies);
     return dependencies;
   } catch (error) {

@@ -12,6 +12,7 @@ import { mountRisks } from './core/review/mount-risks.ts';
 import { findTraps } from './core/traps/find-traps.ts';
 import type { StacksDeps } from './deps.ts';
 import { secretCodecOf } from './overrides.ts';
+import { dependenciesOf } from './present.ts';
 import { checkStoredVersion } from './source/foreign-source.ts';
 
 /** The commands that change a stack without a plan. */
@@ -55,7 +56,10 @@ function trapsOf(deps: StacksDeps, command: Reviewed, actor: Actor) {
     .flatMap(({ value }) => (own === undefined || value.sleepAfterMs ? value.name : []));
   const names = own === undefined ? others : [own, ...others];
   const hostCount = deps.platform.hosts().length;
-  const traps = findTraps(draft, { stack, names, pruned: [], hostCount, secrets: secretCodecOf(deps, stack) });
+  const current = dependenciesOf(deps, stack);
+  const dependencies = { before: current, after: current };
+  const secrets = secretCodecOf(deps, stack);
+  const traps = findTraps(draft, { stack, names, pruned: [], hostCount, secrets, dependencies });
   if (command.kind !== 'app.deploy' && command.kind !== 'app.rollback') return traps;
   const appIn = (view: CatalogView) => {
     const live = readLiveApp(view, stack, command.app);

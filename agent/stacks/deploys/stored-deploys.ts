@@ -16,6 +16,7 @@ import {
   storedDeploysOf,
 } from './core/history.ts';
 import type { StackRun } from './core/operation-types.ts';
+import { isSelected } from './core/overrides/find-overrides.ts';
 import { extraImagesOf } from './core/overrides/merge-app.ts';
 import type { StacksDeps } from './deps.ts';
 import { gitStackRecords } from './git-records.ts';
@@ -94,12 +95,12 @@ export function withImagesOf(app: PinnedApp, running: Version | undefined): Pinn
 }
 
 /** Reads what a reset of overrides deploys: the current deploy. An app keeps its images unless its version is reset. @throws ShoalError not-found, conflict */
-export function deployToReset(deps: StacksDeps, stack: string, { app, field = 'version' }: OverrideSelector) {
+export function deployToReset(deps: StacksDeps, stack: string, reset: OverrideSelector) {
   const { isIncomplete } = existingStack(deps, stack);
   const current = currentDeployOf(deps.records, stack);
   if (isIncomplete || current === undefined) throw new ShoalError('conflict', msg('overrides.incomplete', { stack }));
   const { document, facts } = readRepeated(deps, stack, current);
-  const isReset = (name: string) => field === 'version' && (app ?? name) === name;
+  const isReset = (name: string) => isSelected(reset, name, { path: ['version'] });
   const apps = document.apps.map((each) =>
     isReset(each.name) ? each : withImagesOf(each, deployedVersion(deps, stack, each.name)),
   );

@@ -897,6 +897,7 @@ export const zh: Messages = {
   'plan.canRoll': '按目前情况可以滚动更新',
   'plan.cannotRoll': '按目前情况无法滚动更新',
   'plan.capacity': '可容纳 {replicas}',
+  'plan.estimate': '这些主机只是预估，部署时会重新询问。',
   'plan.fewer': '没有要放置的副本',
   'plan.fill': '填写表单后，此处显示将放置的位置。',
   'plan.fits': '现在要放置 {more}，全部有位置',

@@ -72,6 +72,12 @@ export const ManifestRecord = Type.Object(
     platform: Type.Optional(Platform),
     /** The Git commit, from the annotation or label `org.opencontainers.image.revision`. */
     revision: Type.Optional(Type.String({ maxLength: 128 })),
+    /** Where the last COPY and ADD instructions of a pushed image have put files, each with a short ID of that content. */
+    copies: Type.Optional(
+      Type.Array(Type.Object({ path: Type.String({ maxLength: 128 }), id: Type.String({ maxLength: 8 }) }), {
+        maxItems: 12,
+      }),
+    ),
     pushedAt: Timestamp,
     pushedBy: actor,
     /** The host that received the push or fetched the manifest from the upstream. */

@@ -1,5 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
+import { AppName } from '../foundation/common.ts';
+import { RouteRequest } from '../traffic/route.ts';
 import { RolloutPolicy } from '../workloads/rollout.ts';
 import { OverrideSelector } from './stack-review.ts';
 
@@ -14,12 +16,25 @@ const ttlMs = Type.Optional(
 
 const { healthyDeadlineMs } = RolloutPolicy.properties;
 
+const ClosedRoute = Type.Object(
+  { app: AppName, ...Type.Pick(RouteRequest, ['host', 'path', 'internal', 'port', 'targetPort']).properties },
+  { additionalProperties: false },
+);
+export type ClosedRoute = Type.Static<typeof ClosedRoute>;
+
 /** The options of one deploy, from files or from git. */
 export const deployOptions = {
   reset: Type.Optional(OverrideSelector),
   rollback: Type.Optional(Type.Boolean({ description: 'Undo all changes if an app fails. Default: true.' })),
   autoPorts: Type.Optional(
     Type.Boolean({ description: 'Use a free port in place of a port or route name that is taken.' }),
+  ),
+  closedRoutes: Type.Optional(
+    Type.Array(ClosedRoute, {
+      maxItems: limits.stackItems,
+      description:
+        'HTTP routes that get their policy after the deploy. If the deploy begins to serve one, it refuses all clients until then.',
+    }),
   ),
   overwrite: Type.Optional(
     Type.Array(Type.String({ minLength: 1, maxLength: 4_096 }), {

@@ -67,8 +67,19 @@ export const acceptedRisks = Type.Optional(
   }),
 );
 
+const field = Type.String({ minLength: 1, maxLength: 2_048 });
+
 export const OverrideSelector = Type.Object(
-  { app, field: Type.Optional(Type.String({ minLength: 1, maxLength: 2_048 })) },
+  {
+    app,
+    field: Type.Optional(field),
+    only: Type.Optional(
+      Type.Array(Type.Object({ app, field }, { additionalProperties: false }), {
+        maxItems: 1_024,
+        description: 'Selects only these overrides, each with the `app` and `field` that the stack lists.',
+      }),
+    ),
+  },
   {
     additionalProperties: false,
     description:

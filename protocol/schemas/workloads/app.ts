@@ -85,6 +85,8 @@ export const HostLossPolicy = Type.Object(
 );
 export type HostLossPolicy = Type.Static<typeof HostLossPolicy>;
 
+export const DEFAULT_HOST_LOSS: HostLossPolicy = { replace: 'always', afterMs: 0 };
+
 export const AppMode = Type.Union(
   [Type.Literal('replicated'), Type.Literal('global'), Type.Literal('job'), Type.Literal('cron')],
   {

@@ -111,7 +111,14 @@ export const StackRecord = Type.Object({
   history: Type.Optional(Type.Array(DeployRecord)),
   stop: Type.Optional(StackStop),
   /** After a partition, the later rename decides the name, even if its version of the record has lost. */
-  lastRename: Type.Optional(Type.Object({ name: Name, atMs: Type.Integer() })),
+  lastRename: Type.Optional(
+    Type.Object({
+      name: Name,
+      atMs: Type.Integer(),
+      /** The latest of its earlier names, so that a deploy under one of them can name the stack. */
+      formerNames: Type.Optional(Type.Array(Name, { maxItems: 8 })),
+    }),
+  ),
   /** When the settings, `deploys` and `stop` last changed, and when a user last chose a time to live. After a partition, the later of each wins. None ever decreases. */
   changed: Type.Optional(
     Type.Partial(

@@ -1,8 +1,8 @@
 import { parseDocument } from 'yaml';
 import { CliError } from '../../../agent/cli/cli-error.ts';
 import type { Step } from '../../../agent/cli/config/step.ts';
-import { apiOf, exportOf, planOf, runnerOf } from '../checks/exports.ts';
-import { type Changes, ofDeploy } from '../intent/changes.ts';
+import { apiOf, exportOf, isStart, planOf, runnerOf } from '../checks/exports.ts';
+import { type Changes, ofDeploy, ofReset } from '../intent/changes.ts';
 import { policyOf } from '../intent/inventory.ts';
 import { firstNameOf } from '../stack-names.ts';
 import { policiesOf, VALUE_MARK } from '../test-app.ts';
@@ -39,8 +39,9 @@ function editsOf({ release, dice }: Turn): Edit[] {
 }
 
 /** Returns the facts that a step of a plan may change. */
-function factsOf({ kind, names: [name = '', part = '*'] }: Step): string[] {
+function factsOf({ kind, changed, names: [name = '', part = '*'] }: Step): string[] {
   const stack = firstNameOf(name);
+  if (changed.some((key) => key.startsWith('overrides.'))) return [...ofDeploy(stack), ...ofReset(stack)];
   const patterns: Readonly<Record<string, string[]>> = {
     'stacks/*': [`${stack} setting *`],
     'stacks/*/source': [...ofDeploy(stack), `${stack} variable|password`, `${stack} git`, `${stack} git tag`],
@@ -69,7 +70,9 @@ export const applyActions: Readonly<Record<string, Action>> = {
       const edit = dice.among('edit', fitting, ({ fact }) => fact[0]);
       if (edit === undefined) return;
       document.setIn([...start, ...edit.path], document.createNode(edit.value));
-      const { steps = [] } = (await planOf(api, String(document), {}, false).catch(ignoreRefusal)) ?? {};
+      const plan = await planOf(api, String(document), {}, {}).catch(ignoreRefusal);
+      // Other actions start what they have stopped.
+      const steps = plan?.steps.filter((step) => !isStart(step)) ?? [];
       if (steps.length === 0) return;
       const changes: Changes = { may: steps.flatMap(factsOf), sets: { [`${stack} ${edit.fact[0]}`]: edit.fact[1] } };
       const effects = steps.map(({ names: [name = ''] }) => rollsOut(firstNameOf(name)));
@@ -90,6 +93,50 @@ export const applyActions: Readonly<Record<string, Action>> = {
           }
           noteResult({ status });
           if (status === 200) run.journal.count('edited export applied');
+          return { status };
+        },
+      };
+    },
+  },
+
+  /** Exports the mesh, scales a service by hand, and applies the export. That must bring back the earlier count. */
+  'apply-earlier-export': {
+    features: [],
+    weight: 1,
+    isForAdmins: true,
+    routes: [],
+    async choose(turn) {
+      const { run, client } = turn;
+      const found = await turn.stack(({ fork, hasSource, status }) => !fork && hasSource && status === 'deployed');
+      if (found === undefined || client.user !== 'admin' || !run.mesh.isSettled) return;
+      const { name: stack } = found;
+      const api = apiOf(run, 'admin', false);
+      const params = { stack: await client.currentNameOf(stack), app: 'web' };
+      const app = await api.call('getApp', { params }).catch(ignoreRefusal);
+      const [{ cluster = '', replicas = 0, autoscale } = {}] = app?.deployments ?? [];
+      const text = await exportOf(api, true).catch(ignoreRefusal);
+      if (text === undefined || replicas === 0 || autoscale) return;
+      const stepsOfStack = async () =>
+        (await planOf(api, text, {}, {})).steps.filter(({ names }) => names[0] === params.stack);
+      if ((await stepsOfStack().catch(ignoreRefusal))?.length !== 0) return;
+      return {
+        command: `shoal export -o mesh && shoal scale ${stack}/web ${replicas + 1} && shoal apply -f mesh --yes`,
+        ...rollsOut(stack),
+        async send() {
+          const changes = { may: ofDeploy(stack), sets: { [`${stack} app web replicas`]: replicas } };
+          const noteResult = run.intent.note('apply', {}, { changes });
+          const runner = runnerOf(run, api);
+          let status = 200;
+          try {
+            const body = { replicas: replicas + 1 };
+            await runner.follow(await api.send('scale', { params: { ...params, cluster }, body }));
+            for (const step of await stepsOfStack()) await step.run(runner);
+            run.journal.count('change by hand undone');
+          } catch (error) {
+            ignoreRefusal(error);
+            status = 0;
+          }
+          noteResult({ status });
           return { status };
         },
       };

@@ -9,7 +9,9 @@ import type { Runner } from '../../../agent/cli/config/kind.ts';
 import { sourceKind } from '../../../agent/cli/config/kinds/source.ts';
 import { Mesh } from '../../../agent/cli/config/mesh.ts';
 import { planApply } from '../../../agent/cli/config/plan.ts';
+import type { PlanOptions } from '../../../agent/cli/config/planner.ts';
 import { readConfig } from '../../../agent/cli/config/read-files.ts';
+import type { Step } from '../../../agent/cli/config/step.ts';
 import { unapprovedNeedsOf } from '../../../protocol/foundation/approvals.ts';
 import { resourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
 import { checkCells, kindsByStack } from '../intent/carry-over.ts';
@@ -51,13 +53,40 @@ export function apiOf(run: Run, user: UserName, isApproving = true): Api {
   });
 }
 
+const readAll = async (api: Api, withValues: boolean) =>
+  readExport(await Mesh.read(api, { scope: 'mesh', withValues }), 'mesh');
+
 export async function exportOf(api: Api, withValues: boolean): Promise<string> {
-  return exportDocument(await readExport(await Mesh.read(api, { scope: 'mesh', withValues }), 'mesh'), withValues);
+  return exportDocument(await readAll(api, withValues), withValues);
 }
 
-export function planOf(api: Api, text: string, env: Record<string, string>, prune: boolean) {
+/** Checks whether a step only starts containers that a user has stopped. */
+export const isStart = ({ notes }: Step): boolean => notes.some((note) => note.startsWith('this starts container'));
+
+/** Checks whether a step undoes nothing but changes by hand that the export has said it leaves out. */
+function undoesOmissions(step: Step, omissions: readonly string[]): boolean {
+  const isOmitted = (text: string) => omissions.some((each) => each.startsWith(`stack ${step.names[0]}: the ${text},`));
+  if (isStart(step)) return step.notes.every((note) => isOmitted(`stop of ${/container [^,]+/.exec(note)}`));
+  return (
+    step.kind === sourceKind &&
+    step.changed.every((key) => {
+      const [type, app, ...field] = key.split('.');
+      if (type === 'missing') return isOmitted(`deletion of app ${app}`);
+      const text = app === 'secret' ? `secret.${field.join('.')}` : `${field.join('.')} in app ${app}`;
+      return type === 'overrides' && isOmitted(`override of ${text}`);
+    })
+  );
+}
+
+/** A user may have changed by hand what the team can no longer deploy, or what no longer fits. */
+const isRefusalToUndo = (error: string, omissions: readonly string[]): boolean =>
+  [...error.matchAll(/export:\d+: (.*?): /g)].every(([, title = '']) =>
+    omissions.some((each) => `source of ${each}`.startsWith(`${title}: `) && each.includes('which shoal apply')),
+  ) && error.includes('source of stack');
+
+export function planOf(api: Api, text: string, env: Record<string, string>, options: PlanOptions) {
   const config = readConfig([{ path: 'export', text }], { env, allowedEnv: [], read: () => undefined, list: () => [] });
-  return planApply(api, config, { prune });
+  return planApply(api, config, options);
 }
 
 const textOf = (error: unknown): string => {
@@ -65,13 +94,14 @@ const textOf = (error: unknown): string => {
   return [error.message, ...error.lines].join('\n');
 };
 
-/** Checks that applying an export changes nothing, for the mesh admin and for a developer. */
+/** Checks that applying an export changes nothing but what it says it leaves out, for the mesh admin and for a developer. */
 export async function checkExport(run: Run): Promise<void> {
   const { journal } = run;
   for (const user of (['admin', 'bob'] as const).filter((name) => run.tokens.has(name))) {
     const api = apiOf(run, user);
     const isAdmin = user === 'admin';
-    const text = await exportOf(api, isAdmin);
+    const exported = await readAll(api, isAdmin);
+    const text = exportDocument(exported, isAdmin);
     if (journal.secrets.values().some((secret) => text.includes(secret)))
       journal.fail('no leak', 'secret in an export', text);
     // Applying finishes a deploy that has failed.
@@ -79,7 +109,8 @@ export async function checkExport(run: Run): Promise<void> {
       !preview && (status === 'failed' || (git && git.push?.state !== 'succeeded')) ? name : [],
     );
     try {
-      const { steps } = await planOf(api, text, {}, isAdmin);
+      const plan = await planOf(api, text, {}, { prune: isAdmin });
+      const steps = plan.steps.filter((step) => !undoesOmissions(step, exported.omissions));
       // A deploy without --prune has left apps that its files no longer have.
       const orphaned = steps.filter(
         ({ kind, changed }) => kind === sourceKind && changed.every((key) => key.startsWith('apps.')),
@@ -89,7 +120,8 @@ export async function checkExport(run: Run): Promise<void> {
       if (step)
         journal.fail(INVARIANT, `${step.action} ${step.kind.noun}`, `${user}: ${step.names} ${step.changed}\n${text}`);
     } catch (error) {
-      if (unfinished.length === 0) journal.fail(INVARIANT, 'refused', `${user}: ${textOf(error)}\n${text}`);
+      if (unfinished.length === 0 && !isRefusalToUndo(textOf(error), exported.omissions))
+        journal.fail(INVARIANT, 'refused', `${user}: ${textOf(error)}\n${text}`);
     }
     journal.count('export applied');
     // Both sides of a partition can give one name to different apps. The export has both routes, and a mesh accepts only one.
@@ -157,7 +189,7 @@ export async function checkEmptyMesh(run: Run, { text, kinds }: NonNullable<Run[
   );
   let doing = 'plan';
   try {
-    for (const step of (await planOf(api, text, env, false)).steps) {
+    for (const step of (await planOf(api, text, env, { skipUnknown: true })).steps) {
       doing = step.kind.noun;
       await step.run(runnerOf(run, api));
     }
@@ -170,7 +202,7 @@ export async function checkEmptyMesh(run: Run, { text, kinds }: NonNullable<Run[
   const exported = await exportOf(api, true);
   // The hosts that were lost or removed are there again, and the labels of their zones with them.
   // A user exists only after accepting an invitation.
-  // A repository exists only once it has an image, and `apply` says that it skips its settings. The empty mesh has only `base/`.
+  // A repository exists only once it has an image, and `--skip-unknown` skips its settings. The empty mesh has only `base/`.
   const [wanted, found] = [text, withoutMountedVolumes(withoutNewNamespaces(exported, text), text)].map((each) =>
     each
       .replace(/^hosts:\n( .*\n)*/m, '')

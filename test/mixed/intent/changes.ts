@@ -43,7 +43,7 @@ const ofVariables = (stack: string, { MODE, TOKEN }: Readonly<Record<string, str
   ...(TOKEN && { [`${stack} password`]: TOKEN }),
 });
 
-const ofReset = (stack: string) => [`${stack} app ${SERVICES} route *`, `${stack} app ${SERVICES} setting *`];
+export const ofReset = (stack: string) => [`${stack} app ${SERVICES} route *`, `${stack} app ${SERVICES} setting *`];
 
 const ofDatabase = (stack: string) => [
   `${stack} app ${DATABASE}`,

@@ -1,3 +1,4 @@
+import { stackPlanLines } from '../../../agent/cli/view/stacks.ts';
 import type { ApiResponse } from '../../../protocol/api-client.ts';
 import { type Facts, keysOf } from './inventory.ts';
 import { describe, type Period, type SentRequest } from './period.ts';
@@ -37,10 +38,10 @@ function namesOf(facts: Facts, stack: string, app = '*'): Set<string> {
   return new Set(urls.flatMap(nameOf));
 }
 
-/** A TCP route has a URL for each host. */
+/** A port has a URL for each host. */
 function nameOf(url: string): string[] {
-  const { protocol, hostname, port } = URL.parse(url) ?? {};
-  return hostname === undefined ? [] : [protocol === 'tcp:' ? `port ${port}` : hostname];
+  const { hostname, port } = URL.parse(url) ?? {};
+  return hostname === undefined ? [] : [/^[\d.]+$|^\[/.test(hostname) ? `port ${port}` : hostname];
 }
 
 function compareApps(
@@ -79,13 +80,14 @@ function compareApps(
   }
 }
 
-/** A plan lists each name at which a changed app is then served, and each route that goes or gets another policy. */
+/** The plan that the CLI prints lists each name at which a changed app is then served, and each route that goes or gets another policy. */
 function compareNames(
   { subject: stack, before, after }: Period,
   { apps = [], diff = [], risks = [], notices = [] }: Plan,
   report: Report,
 ): void {
-  const listed = new Set(apps.flatMap(({ urls }) => urls.flatMap(nameOf)));
+  const printed = stackPlanLines({ apps, notices: [], seeds: [] }, (_, text) => text).join(' ');
+  const listed = new Set(printed.match(/\w+:\/\/\S+/g)?.flatMap(nameOf));
   const served = namesOf(after.facts, stack);
   for (const name of served.difference(namesOf(before.facts, stack)).difference(listed))
     report('serves a name that it does not list', name);

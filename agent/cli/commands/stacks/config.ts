@@ -30,6 +30,7 @@ function addConfig(program: Command, handle: Handle): void {
     .requiredOption('-f, --file <path>', "A directory with shoal.yaml, one file, or '-' for stdin")
     .option('--dry-run', 'Only show the plan')
     .option('--prune', 'Also delete what is in the scope of the files, and not in them')
+    .option('--skip-unknown', 'Skip what names an unknown user, host or repository, and prune nothing from its list')
     .option('-y, --yes', 'Apply the plan without asking; it answers no other question')
     .addOption(
       repeatable(

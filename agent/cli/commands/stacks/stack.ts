@@ -21,11 +21,12 @@ import { deployGit } from '../../stack/deploy-git.ts';
 import { fetchLinks } from '../../stack/fetch-links.ts';
 import { chooseTemplate, hasUpdate, installedTemplateOf } from '../../stack/fetch-template.ts';
 import { offerUndelete } from '../../stack/offer-undelete.ts';
+import { isMissingRoute, whyRouteIsTaken } from '../../stack/taken-routes.ts';
 import { lastBackupText } from '../../view/backups.ts';
 import { linkedDatabasesOf } from '../../view/database-links.ts';
 import { deployColumns, deployRemarks, holdText } from '../../view/deploys.ts';
 import { forkFields } from '../../view/forks.ts';
-import { formatAge } from '../../view/format.ts';
+import { formatAge, printableLine } from '../../view/format.ts';
 import { gitColumns, repositoryFields } from '../../view/git-stacks.ts';
 import { fetchProblems, problemLines } from '../../view/problems.ts';
 import { overrideLines } from '../../view/stack-review.ts';
@@ -241,7 +242,14 @@ async function showStack(session: Session, _flags: object, args: readonly string
   if (stack.bin) session.info(`it is in the bin; to bring it back: shoal stack undelete ${stack.name}`);
   if (template?.hasUpdate)
     session.info(`the template has changed; to take it: shoal stack deploy ${stack.name} --template ${template.id}`);
-  if (stack.overrides?.length) session.info(`to undo an override: shoal stack reset ${stack.name} APP FIELD`);
+  await adviseOnOverrides(session, stack);
+}
+
+async function adviseOnOverrides(session: Session, { name, overrides = [] }: Stack): Promise<void> {
+  const routes = overrides.some(isMissingRoute) ? await (await session.api()).list('listRoutes') : [];
+  const reasons = overrides.flatMap((override) => whyRouteIsTaken(override, routes) ?? []);
+  for (const reason of reasons) session.info(printableLine(reason));
+  if (overrides.length > reasons.length) session.info(`to undo an override: shoal stack reset ${name} APP FIELD`);
 }
 
 async function showHistory(session: Session, _flags: object, args: readonly string[]): Promise<void> {

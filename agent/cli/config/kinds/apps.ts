@@ -12,7 +12,7 @@ import { AppValues, readApp, runningVersionOf, type Spec, specOfVersion } from '
  *
  * - Only an app that was deployed on its own has a `spec`. The others get theirs from a source or a database.
  * - Applying the same files again undoes no rollback, and replaces no image that a build has deployed.
- * - While an app has an autoscaler, `replicas` is ignored.
+ * - While an app has an autoscaler, `replicas` is ignored, unless it is 0 or the app has none.
  */
 
 export const appKind = defineKind({
@@ -48,7 +48,7 @@ export const appKind = defineKind({
 async function reviewApp(update: Update<AppValues>, mesh: Mesh): Promise<Review> {
   const { values, change, before } = update;
   await checkUpdate(update, mesh);
-  const { spec, notes, keepImageOf } = await chooseSpec(update, mesh);
+  const { spec, notes, keepImageOf, isHeld = false } = await chooseSpec(update, mesh);
   const plan = spec && (await mesh.api.call('planDeployment', deployRequestOf(update, spec, keepImageOf)));
   const warnings = (plan?.warnings ?? []).map(({ detail }) => detail);
   if (plan?.fits === false) warnings.push('it does not fit on the current hosts');
@@ -57,15 +57,20 @@ async function reviewApp(update: Update<AppValues>, mesh: Mesh): Promise<Review>
   const isKept: Record<string, boolean> = {
     spec: plan === undefined || (!plan.isNewVersion && plan.version === keepImageOf),
     autoscale: isSamePolicy(values.autoscale, before?.autoscale),
-    replicas: willBeAutoscaled(update),
+    replicas: ignoresReplicas(update),
   };
-  return { notes: [...notes, ...warnings], changed: Object.keys(change).filter((field) => !isKept[field]) };
+  return { isHeld, notes: [...notes, ...warnings], changed: Object.keys(change).filter((field) => !isKept[field]) };
 }
 
 async function putApp(update: Update<AppValues>, mesh: Mesh, runner: Runner): Promise<void> {
   const { api } = mesh;
   const [stack = '', app = ''] = update.names;
-  const { mode: _mode, cluster: _cluster, spec: _spec, replicas, autoscale, ...settings } = update.change;
+  const { before, written, values } = update;
+  // The source has created the app meanwhile, so a default that the files name is sent too.
+  const change = before || values.spec ? update.change : { ...written, ...update.change };
+  const { mode: _mode, cluster: _cluster, spec: _spec, replicas, autoscale, ...settings } = change;
+  const isPruned = Object.keys(written).length === 0 && !(await api.find('getApp', { params: { stack, app } })).item;
+  if (isPruned) return;
   const { spec, keepImageOf } = await chooseSpec(update, mesh);
   if (spec) await runner.follow(await api.send('deploy', deployRequestOf(update, spec, keepImageOf)));
   if (Object.keys(settings).length > 0) await api.call('putApp', { params: { stack, app }, body: settings });
@@ -76,9 +81,10 @@ async function putApp(update: Update<AppValues>, mesh: Mesh, runner: Runner): Pr
   const params = { stack, app, cluster };
   if (autoscale) await api.call('putAutoscaler', { params, body: autoscale });
   if (autoscale === null && livePolicy) await api.call('deleteAutoscaler', { params });
-  const hasDeployScaled = spec !== undefined && !livePolicy;
-  if (replicas !== undefined && !willBeAutoscaled(update) && !hasDeployScaled)
-    await runner.follow(await api.send('scale', { params, body: { replicas } }));
+  const hasDeployScaled = spec !== undefined && !livePolicy && !values.autoscale;
+  if (replicas === undefined || ignoresReplicas(update) || hasDeployScaled) return;
+  const least = replicas === 0 ? 0 : (values.autoscale?.min ?? 0);
+  await runner.follow(await api.send('scale', { params, body: { replicas: Math.max(replicas, least) } }));
 }
 
 /** Refuses what the files cannot do to an app. @throws CliError */
@@ -97,6 +103,10 @@ async function checkUpdate(update: Update<AppValues>, mesh: Mesh): Promise<void>
 const willBeAutoscaled = ({ values, before }: Update<AppValues>): boolean =>
   Boolean(values.autoscale === undefined ? before?.autoscale : values.autoscale);
 
+/** An autoscaler neither stops an app, nor starts one that was scaled to 0. */
+const ignoresReplicas = (update: Update<AppValues>): boolean =>
+  willBeAutoscaled(update) && update.values.replicas !== 0 && update.before?.replicas !== 0;
+
 /** Checks whether two policies differ only in the CPU target, which the API adds to one that has no target and no schedule. */
 function isSamePolicy(wanted: AppValues['autoscale'], stored: AppValues['autoscale']): boolean {
   const getsDefaultTarget = Object.keys(wanted ?? {}).every((field) => /^(min|max|scale)/.test(field));
@@ -110,6 +120,8 @@ interface SpecChoice {
   readonly notes: readonly string[];
   /** The running version. If the spec names the same image, it keeps that digest even if the tag has moved. */
   readonly keepImageOf?: number;
+  /** Whether a rollback keeps the app from running the spec. */
+  readonly isHeld?: boolean;
 }
 
 async function chooseSpec({ names, change, before }: Update<AppValues>, mesh: Mesh): Promise<SpecChoice> {
@@ -129,7 +141,7 @@ async function chooseSpec({ names, change, before }: Update<AppValues>, mesh: Me
   const undone = isBuilt ? undefined : await findVersionWithSpec(rolledBack, spec, mesh);
   if (undone === undefined) return { spec, notes, keepImageOf: version.number };
   const command = `shoal rollback ${stack}/${app} --to ${undone.number}`;
-  return { notes: [`its rollback to version ${deployment.version} holds; to undo it: ${command}`] };
+  return { isHeld: true, notes: [`its rollback to version ${deployment.version} holds; to undo it: ${command}`] };
 }
 
 async function isDeployedByBuild(stack: string, app: string, mesh: Mesh): Promise<boolean> {

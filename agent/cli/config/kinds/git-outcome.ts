@@ -9,6 +9,7 @@ import { CliError } from '../../cli-error.ts';
 import type { Update } from '../kind.ts';
 import type { Mesh } from '../mesh.ts';
 import { isSameSetting, partAt } from '../values.ts';
+import { closedRouteNotes, closedRoutesOf } from './app-routes.ts';
 import { checkPlan, deployOutcome, hasItems, type Outcome } from './deploy-outcome.ts';
 import type { SourceValues } from './read-source.ts';
 
@@ -74,10 +75,11 @@ function hasOpenPush({ git, hasSource, deploy }: Stack, { me }: Mesh): boolean {
 /** Deploys a commit. If the stack needs a new deploy key, it only creates the key, and then fails with it for the user to add. */
 async function pushOutcome(
   stack: string,
-  body: GitStackRequest,
+  change: GitStackRequest,
   changed: readonly string[],
   mesh: Mesh,
 ): Promise<Outcome> {
+  const body = { ...change, ...(await closedRoutesOf(stack, mesh)) };
   const { api } = mesh;
   const request = { params: { stack }, body, isSafeToRetry: true, isTransfer: true };
   const current = await mesh.find('getGitStack', { params: { stack } });
@@ -97,7 +99,7 @@ async function pushOutcome(
   return {
     changed,
     plan: checkPlan(planned.plan),
-    notes: [`it ${body.head ? 'deploys' : 'keeps'} commit ${planned.commit.slice(0, 7)}`],
+    notes: [`it ${body.head ? 'deploys' : 'keeps'} commit ${planned.commit.slice(0, 7)}`, ...closedRouteNotes(body)],
     async run(runner) {
       const acceptedRisks = await runner.accept(stack, planned.plan);
       const { push } = await api.call('connectStack', { ...request, body: { ...body, acceptedRisks } });

@@ -13,9 +13,10 @@ import { EgressSettings } from '../../../../protocol/schemas/traffic/egress.ts';
 import { FloatingAddressRequest } from '../../../../protocol/schemas/traffic/floating.ts';
 import { NetworkRequest } from '../../../../protocol/schemas/traffic/network.ts';
 import { usageError } from '../../cli-error.ts';
-import { defineKind, type Kind, refuseChange, STORED } from '../kind.ts';
+import { defineKind, type Kind, refuseChange, STORED, type Unknown } from '../kind.ts';
 import type { Mesh } from '../mesh.ts';
 import { isOfCompose } from '../mesh.ts';
+import { unknownHost } from '../unknown-hosts.ts';
 import { isSameSetting } from '../values.ts';
 
 const clusters = defineKind({
@@ -36,10 +37,7 @@ const clusters = defineKind({
   remove: ({ names: [cluster = ''] }, { api }) => api.call('deleteCluster', { params: { cluster } }),
 });
 
-async function missingHost([host]: readonly string[], _: unknown, mesh: Mesh): Promise<string | undefined> {
-  const isThere = (await mesh.list('listHosts')).some(({ name }) => name === host);
-  return isThere ? undefined : `there is no host ${host}; add it with: shoal host add`;
-}
+const missingHost = ([host = '']: readonly string[], _: unknown, mesh: Mesh) => unknownHost(host, ['hosts'], mesh);
 
 const hosts = defineKind({
   noun: 'host',
@@ -51,7 +49,7 @@ const hosts = defineKind({
   needs: 'host.set',
   routes: ['changeHost'],
   read: async (mesh) => (await mesh.list('listHosts')).map((host) => ({ names: [host.name], values: host })),
-  obstacle: missingHost,
+  unknown: missingHost,
   put: ({ names: [host = ''], change }, { api }) => api.call('changeHost', { params: { host }, body: change }),
 });
 
@@ -76,7 +74,7 @@ const labels = defineKind({
         only: isOfUsers(label) && value !== '' ? undefined : [],
       })),
     ),
-  obstacle: missingHost,
+  unknown: missingHost,
   put: ({ names, values }, mesh) => setLabel(names, values.value, mesh),
   remove: ({ names }, mesh) => setLabel(names, null, mesh),
 });
@@ -92,7 +90,7 @@ const privateHosts = defineKind({
     (await mesh.list('listHosts')).flatMap(({ name, labels: { [PRIVATE_CLUSTER_LABEL]: cluster } }) =>
       cluster === undefined ? [] : { names: [name], values: { cluster } },
     ),
-  obstacle: missingHost,
+  unknown: missingHost,
   async put({ names: [host = ''], values, before }, { api }) {
     if (before) await api.call('removeClusterHost', { params: { ...before, host } });
     await api.call('addClusterHost', { params: { ...values, host } });
@@ -153,9 +151,12 @@ const namespaces = defineKind({
     api.call('putNamespace', { params: { namespace }, body: change }),
 });
 
-async function missingRepository([repository]: readonly string[], _: unknown, mesh: Mesh): Promise<string | undefined> {
-  const isThere = (await mesh.list('listRepositories')).some(({ name }) => name === repository);
-  return isThere ? undefined : 'the repository has no image yet; push or build one first';
+async function missingRepository([name = '']: readonly string[], _: unknown, mesh: Mesh): Promise<Unknown | undefined> {
+  if (!(await mesh.lacks('listRepositories', name))) return undefined;
+  return {
+    list: ['repositories'],
+    reason: `there is no repository ${name}; correct the name, or push or build an image first`,
+  };
 }
 
 /** Without rules, a repository keeps all tags. */
@@ -173,7 +174,7 @@ const repositories = defineKind({
   isImplicit: true,
   needs: 'repository.put',
   routes: ['changeRepository'],
-  obstacle: missingRepository,
+  unknown: missingRepository,
   read: async (mesh) => (await mesh.list('listRepositories')).map((each) => ({ names: [each.name], values: each })),
   lossOf: async ({ before, after }) =>
     keepsFewerTags(before.retention, after?.retention)
@@ -191,7 +192,7 @@ const replications = defineKind({
   texts: { password: { level: 'secret', form: 'line' } },
   needs: 'replication.put',
   routes: ['changeRepository'],
-  obstacle: missingRepository,
+  unknown: missingRepository,
   read: async (mesh) =>
     (await mesh.api.list('listRepositories', { query: { replicated: true } })).flatMap(({ name, replication }) =>
       replication

@@ -1,7 +1,8 @@
 import Type from 'typebox';
 import { isEnvFileName } from '../../../../protocol/compose/source/file-recorder.ts';
+import { limits } from '../../../../protocol/limits.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
-import { type App, AppChange, DeployRequest } from '../../../../protocol/schemas/workloads/app.ts';
+import { type App, AppChange, DEFAULT_HOST_LOSS, DeployRequest } from '../../../../protocol/schemas/workloads/app.ts';
 import { FileSpec } from '../../../../protocol/schemas/workloads/file.ts';
 import { ExtraSpec, type Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { extrasOf } from '../../../../protocol/workloads/extra-containers.ts';
@@ -54,14 +55,34 @@ export type AppValues = Type.Static<typeof AppValues>;
 
 export async function readApp(app: App, stack: Stack, mesh: Mesh): Promise<Live<AppValues>> {
   if (isOwnPart(stack, 'app', app.name)) return readOwnApp(app, mesh);
-  return { names: [stack.name, app.name], values: settingsOf(app), only: await exportedFieldsOf(app, stack, mesh) };
+  const values = settingsOf(app);
+  const live = { names: [stack.name, app.name], values, only: await exportedFieldsOf(app, stack, mesh) };
+  if (isAppOfSource(stack, app.name)) {
+    const overridden = OVERRIDABLE_FIELDS.filter((field) => isOverridden(stack, app.name, field));
+    return { ...live, overridden, defaults: defaultsOf(values) };
+  }
+  if (live.only.length === 0) return live;
+  // A database chooses its own number of servers, and what happens when it loses one.
+  const { onHostLoss: _, ...defaults } = defaultsOf(values);
+  return {
+    ...live,
+    defaults: { ...defaults, alerts: {}, sleepAfterMs: 0, ...(values.replicas === 0 && { replicas: 1 }) },
+  };
 }
+
+/** Returns the defaults of the settings that no Compose file has. The API can replace some of them, but not remove them. */
+const defaultsOf = ({ onHostLoss, history, keepVersions }: AppValues): AppValues => ({
+  description: '',
+  ...(onHostLoss && { onHostLoss: DEFAULT_HOST_LOSS }),
+  ...(history && { history: limits.runHistory }),
+  ...(keepVersions && { keepVersions: limits.keptVersions }),
+});
 
 function settingsOf(app: App): AppValues {
   const { mode = 'replicated', cron, deployments } = app;
   const [{ cluster, replicas, autoscale } = {}] = deployments;
-  // With an autoscaler, the number of replicas is not a setting.
-  const fixedReplicas = mode === 'replicated' && !autoscale ? replicas : undefined;
+  // With an autoscaler, the number of replicas is a setting only if it is 0.
+  const fixedReplicas = mode === 'replicated' && (!autoscale || replicas === 0) ? replicas : undefined;
   return trimmed({ schema: AppValues }, { ...app, ...cron, mode, cluster, autoscale, replicas: fixedReplicas });
 }
 
@@ -74,7 +95,11 @@ async function readOwnApp(app: App, mesh: Mesh): Promise<Live<AppValues>> {
   const running = await runningVersionOf(app.stack, app.name, mesh);
   if (running === undefined) return leftOut('it is not deployed');
   const omissions = app.deployments.slice(1).map(({ cluster }) => `its deployment in the further cluster ${cluster}`);
-  return { names, values: { ...values, spec: await specOfVersion(running.version, mesh) }, omissions };
+  const defaults = {
+    ...defaultsOf(values),
+    ...(values.replicas !== undefined && { replicas: values.autoscale?.min ?? 1 }),
+  };
+  return { names, values: { ...values, spec: await specOfVersion(running.version, mesh) }, defaults, omissions };
 }
 
 /** Lists the fields that the files have of an app which something else has created. */

@@ -9,6 +9,7 @@ import { hasDefaults, idProperties, pluralOf } from '../../../../protocol/resour
 import { orNull } from '../../../../protocol/schemas/foundation/request.ts';
 import { resourceKinds } from '../../../../protocol/schemas/resource-kinds.ts';
 import { dnsZones } from '../../../../protocol/schemas/traffic/dns-zone.ts';
+import { ingress } from '../../../../protocol/schemas/traffic/ingress.ts';
 import { parseMapFile } from '../../resources/field-flags.ts';
 import type { Update } from '../kind.ts';
 import { type Kind, storedOf, type TextRule, type Values } from '../kind.ts';
@@ -32,6 +33,13 @@ async function putItem(client: ResourceClient, resource: ResourceKind, id: Resou
     if (isNew && provider === 'mesh') await client.put(resource, id, { ...change, keepDomain: true });
   }
   return client.put(resource, id, change);
+}
+
+/** Lists the names that a new ingress domain gives to the routes that have none of their own. */
+async function automaticNameNotes({ change: { domain } }: Update, mesh: Mesh): Promise<string[]> {
+  if (typeof domain !== 'string') return [];
+  const routes = await mesh.list('listRoutes');
+  return routes.flatMap(({ subdomain }) => (subdomain ? `it serves ${subdomain}.${domain}` : []));
 }
 
 /** Handles a declared resource: a setting, the items of the mesh admins or, with `isOfTeams`, those of teams. */
@@ -81,7 +89,8 @@ function kindOf(resource: ResourceKind, isOfTeams: boolean): Kind {
     },
     async review(update, mesh) {
       const { isNew, changed } = await clientOf(mesh).put(resource, idOf(update.names), changeOf(update), true);
-      return isNew && !hasDefaults(resource) ? {} : { changed };
+      if (isNew && !hasDefaults(resource)) return {};
+      return { changed, notes: name === ingress.name ? await automaticNameNotes(update, mesh) : [] };
     },
     // Removing a setting that always exists restores its defaults.
     lossOf: async ({ before, after = hasDefaults(resource) ? defaults : undefined }) =>

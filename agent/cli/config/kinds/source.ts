@@ -9,7 +9,7 @@ import type {
 import { usageError } from '../../cli-error.ts';
 import { defineKind, type Update } from '../kind.ts';
 import type { Mesh } from '../mesh.ts';
-import { deployOutcome, hasItems, type Outcome } from './deploy-outcome.ts';
+import { deployOutcome, hasItems, missingApps, type Outcome, REPEAT } from './deploy-outcome.ts';
 import { gitOutcome } from './git-outcome.ts';
 import { copiedDirectories, isExecutable, readSource, SourceValues } from './read-source.ts';
 
@@ -18,6 +18,7 @@ import { copiedDirectories, isExecutable, readSource, SourceValues } from './rea
  *
  * - A source is one of a git repository, a template, or files. A template is installed once, and then counts as files.
  * - The agent's plan of the deploy says whether anything changes, and the same files never undo a rollback.
+ * - An app of the source that was deleted by hand is deployed again.
  * - Variables, routes and profiles that the files lack are removed only with `--prune`.
  * - The variables and options of a stack that has no files yet are saved without a deploy.
  */
@@ -53,7 +54,9 @@ async function outcomeOf(update: Update<SourceValues>, mesh: Mesh): Promise<Outc
   const { isPruning } = mesh.options;
   const { additions, removals } = settingsChange(update, stored);
   const settings = isPruning ? { ...additions, ...removals } : additions;
-  const outcome = await outcomeBySourceType(update, settings, { stack, stored }, mesh);
+  const ofSource = await outcomeBySourceType(update, settings, { stack, stored }, mesh);
+  const lacksApps = stack?.hasSource && !ofSource.run && (await missingApps(name, mesh)).length > 0;
+  const outcome = lacksApps ? await deployOutcome({ name, status: 'deployed' }, REPEAT, mesh) : ofSource;
 
   const kept = isPruning ? [] : Object.values(removals).flat();
   const notes = kept.length > 0 ? [`it keeps ${kept.join(', ')}; to remove that: shoal apply --prune`] : [];

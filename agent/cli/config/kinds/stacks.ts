@@ -14,17 +14,8 @@ import { CliError, usageError } from '../../cli-error.ts';
 import type { Runner } from '../kind.ts';
 import { defineKind, type Kind, refuseChange, STORED, storedOf } from '../kind.ts';
 import { isOwnPart, type Mesh, whyTemporary } from '../mesh.ts';
-import { OVERRIDABLE_FIELDS, runningVersionOf } from './read-app.ts';
+import { runningVersionOf } from './read-app.ts';
 import { loginOmissions, withoutGeneratedKey } from './read-source.ts';
-
-/** Lists the overrides that neither the entry of an app nor that of a route can express. */
-const overrideOmissions = ({ overrides = [] }: Stack): string[] =>
-  overrides.flatMap(({ app, field, to }) =>
-    (field.startsWith('routes.') && (to !== undefined || field.includes('.policy'))) ||
-    OVERRIDABLE_FIELDS.includes(field.split('.')[0] ?? '')
-      ? []
-      : `the override of ${field}${app ? ` in app ${app}` : ''}; write it in the Compose file`,
-  );
 
 async function stackData(stack: string, mesh: Mesh): Promise<string | undefined> {
   const volumes = (await mesh.list('listVolumes')).filter((each) => each.stack === stack).map(({ name }) => name);
@@ -52,7 +43,7 @@ export const stackKind = defineKind({
         names: [stack.name],
         values: stack,
         only: reason ? [] : undefined,
-        omissions: reason ? [`all of it, because ${reason}`] : [...omissions, ...overrideOmissions(stack)],
+        omissions: reason ? [`all of it, because ${reason}`] : omissions,
       };
     }),
   async review({ names: [name] }, mesh) {

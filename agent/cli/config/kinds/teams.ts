@@ -5,14 +5,14 @@ import { QuotaChange } from '../../../../protocol/schemas/tenancy/quota.ts';
 import { type OwnedKind, type Ownership, UserName } from '../../../../protocol/schemas/tenancy/team.ts';
 import { GrantChange, MembershipChange, TeamChange } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import { EgressSettings } from '../../../../protocol/schemas/traffic/egress.ts';
-import { defineKind, type Kind } from '../kind.ts';
+import { defineKind, type Kind, type Unknown } from '../kind.ts';
 import type { Mesh } from '../mesh.ts';
 import { isOfCompose, whyTemporary } from '../mesh.ts';
 
-/** Users choose their own passwords, so files cannot create them. The API refuses an unknown user if the caller cannot list them. */
-async function missingUser(user: string, mesh: Mesh): Promise<string | undefined> {
-  if (mesh.me.role !== 'admin' || (await mesh.list('listUsers')).some(({ name }) => name === user)) return undefined;
-  return `there is no user ${user}; invite them with: shoal user invite ${user}`;
+/** Users choose their own passwords, so files cannot create them. */
+async function unknownUser(user: string, list: readonly string[], mesh: Mesh): Promise<Unknown | undefined> {
+  if (!(await mesh.lacks('listUsers', user))) return undefined;
+  return { list, reason: `there is no user ${user}; correct the name, or run: shoal user invite ${user}` };
 }
 
 const users = defineKind({
@@ -24,7 +24,7 @@ const users = defineKind({
   needs: 'user.update',
   routes: ['updateUser'],
   read: async (mesh) => (await mesh.list('listUsers')).map((user) => ({ names: [user.name], values: user })),
-  obstacle: ([user = ''], _, mesh) => missingUser(user, mesh),
+  unknown: ([user = ''], _, mesh) => unknownUser(user, ['users'], mesh),
   put: ({ names: [user = ''], values }, { api }) => api.call('updateUser', { params: { user }, body: values }),
 });
 
@@ -70,7 +70,7 @@ const teamOwners = defineKind({
   needs: 'team.put',
   routes: [],
   read: async (mesh) => mesh.teams.flatMap(({ name, owner }) => (owner ? { names: [name], values: { owner } } : [])),
-  obstacle: (_, { owner }, mesh) => missingUser(owner, mesh),
+  unknown: ([team = ''], { owner }, mesh) => unknownUser(owner, ['teams', team, 'members'], mesh),
   put: ({ names: [team = ''], values }, { api }) => api.call('putTeam', { params: { team }, body: values }),
 });
 
@@ -84,10 +84,11 @@ const members = defineKind({
   routes: ['putTeamMember', 'deleteTeamMember'],
   read: async (mesh) =>
     mesh.teams.flatMap((team) => team.members.map((member) => ({ names: [team.name, member.user], values: member }))),
+  unknown: ([team = '', user = ''], _, mesh) => unknownUser(user, ['teams', team, 'members'], mesh),
   async obstacle([team, user = ''], { role }, mesh) {
     const { invitations = [] } = mesh.teams.find(({ name }) => name === team) ?? {};
     const isInvited = mesh.me.role !== 'admin' && invitations.some((each) => each.user === user && each.role === role);
-    return isInvited ? `${user} has not accepted the invitation yet` : missingUser(user, mesh);
+    return isInvited ? `${user} has not accepted the invitation yet` : undefined;
   },
   put: ({ names: [team = '', user = ''], values }, { api }) =>
     api.call('putTeamMember', { params: { team, user }, body: values }),

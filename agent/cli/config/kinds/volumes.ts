@@ -4,7 +4,7 @@ import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { type Volume, VolumeChange, VolumeRequest } from '../../../../protocol/schemas/storage/volume.ts';
 import { failoverDelaysMs } from '../../../../protocol/storage/standby-age.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
-import { defineKind, type Kind, type Live, refuseChange, type Update } from '../kind.ts';
+import { defineKind, type Kind, type Live, refuseChange, type Update, type Values } from '../kind.ts';
 import { isOwnPart, type Mesh } from '../mesh.ts';
 import { runningVersionOf } from './read-app.ts';
 
@@ -83,10 +83,16 @@ function failoverNotes({ change, values, before }: Update<Type.Static<typeof Vol
   return change.autoFailover ? [formatMessage(msg('standbys.auto-terms', { delay: writeDuration(delayMs) }))] : [];
 }
 
-/** Returns the `only` of a volume's settings. A Compose file can set them too, so for a volume of a source an omitted one is kept. */
+/** Returns the `only` of a volume's settings. A Compose file can set a standby, so a volume of a source keeps one that is omitted. */
 function exportedFieldsOf(place: Place, volume: Volume): string[] | undefined {
   if (isLeftOver(place, volume)) return [];
   return place === ofSource ? SETTING_NAMES : undefined;
+}
+
+/** Returns the defaults of the settings that no Compose file has. The API can replace `backup`, but not remove it. */
+function defaultsOf({ backup }: Volume): Values {
+  const { multiWriter, failover, backupMode, backupCommand } = SETTING_RESETS;
+  return { multiWriter, failover, backupMode, backupCommand, ...(backup === false && { backup: true }) };
 }
 
 const settingsIn = (place: Place): Kind =>
@@ -102,7 +108,8 @@ const settingsIn = (place: Place): Kind =>
       mesh.fromItems(mesh.list('listVolumes'), async (volume, stack) => {
         const name = await place.nameOf(volume, stack, mesh);
         const only = exportedFieldsOf(place, volume);
-        return name === undefined ? undefined : { names: [stack.name, name], values: volume, only };
+        const defaults = isLeftOver(place, volume) ? undefined : defaultsOf(volume);
+        return name === undefined ? undefined : { names: [stack.name, name], values: volume, only, defaults };
       }),
     review: async (update) => ({ notes: failoverNotes(update) }),
     put: async ({ names, change }, mesh) =>
@@ -136,7 +143,7 @@ const volumes = defineKind({
       return {
         names: [stack.name, volume.name],
         values: volume,
-        only: (await ofStack.nameOf(volume, stack, mesh)) ? undefined : [],
+        ...((await ofStack.nameOf(volume, stack, mesh)) ? { defaults: defaultsOf(volume) } : { only: [] }),
         usedBy: volume.users.map(({ app }) => app),
         omissions: volume.plugin?.hasOptions
           ? [...omissions, 'the options of its plugin, which cannot be read']

@@ -144,7 +144,12 @@ export function renameWrites(view: CatalogView, stack: string, name: string, now
   if (record?.stop?.reason !== 'rename' || ownerOf(view, 'stack', name) !== team)
     return refuse('conflict', msg('stacks.changed', { stack }));
   const routes = renameSubdomains(readRouteTable(view), stack, name);
-  const lastRename = { name, atMs: Math.max(Math.floor(nowMs), (record.lastRename?.atMs ?? 0) + 1) };
+  const { atMs = 0, formerNames = [] } = record.lastRename ?? {};
+  const lastRename = {
+    name,
+    atMs: Math.max(Math.floor(nowMs), atMs + 1),
+    formerNames: [...formerNames, stack].slice(-8),
+  };
   const renamed = { ...record, name, lastRename };
   const after = overlay(view, [
     { key: stackRecords.key(stack), value: undefined },

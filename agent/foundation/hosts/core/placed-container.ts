@@ -1,6 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { ContainerState, Liveness } from '../../../../protocol/schemas/foundation/host.ts';
-import type { HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
+import { DEFAULT_HOST_LOSS, type HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
 import { compareText } from '../../lib/core/order.ts';
 
 /** A container with the status of its host, as the planner needs it. */
@@ -58,7 +58,7 @@ export interface MeshConditions {
   readonly takesContainers: (hostId: HostId) => boolean;
 }
 
-export const DEFAULT_HOST_LOSS: HostLossPolicy = { replace: 'always', afterMs: 0 };
+export { DEFAULT_HOST_LOSS };
 
 /** Returns whether the containers of a host that is dead or has shut down may be replaced on other hosts, under the app's policy. */
 export function canReplace(

@@ -100,7 +100,7 @@ export interface ChangeSet {
   /** The options of its request, with which a retry plans it again. */
   readonly options?: Pick<
     StackRequest,
-    'prune' | 'autoPorts' | 'reset' | 'rollback' | 'healthyDeadlineMs' | 'ttlMs' | 'acceptedRisks'
+    'prune' | 'autoPorts' | 'closedRoutes' | 'reset' | 'rollback' | 'healthyDeadlineMs' | 'ttlMs' | 'acceptedRisks'
   >;
   readonly rollsBack: boolean;
   /** Run before and after the apps are reverted. */

@@ -74,3 +74,9 @@ export const mayTryAgain = ({ name, change, attempts }: AppProgress, apps: reado
   change === 'create' &&
   attempts <= RETRY_DELAYS_MS.length &&
   apps.some((other) => other.name !== name && other.change === 'create' && other.attempts > 0);
+
+/** The names of the apps that each app depends on. */
+export type Dependencies = ReadonlyMap<string, string[] | undefined>;
+
+export const dependenciesIn = (apps: readonly StackApp[]): Dependencies =>
+  new Map(apps.map(({ name, dependsOn }) => [name, dependsOn?.map(({ app }) => app)]));

@@ -48,7 +48,7 @@ export function draftApps(draft: Draft, input: Input, oldPins: Pins, { pruned, b
 
   const hosts = chooseHosts(draft, input, trialApps, blocking, relations);
   reportRelations(draft, relations, trialApps, fleet, hosts);
-  const pins = { ...oldPins, ...pinDataPaths(draft, input.document, hosts) };
+  const pins = { ...oldPins, ...pinDataPaths(draft, input, oldPins, hosts) };
 
   const apps = draftEach(draft, draft.before, input, pins).map((each) => withPlannedHost(each, relations, hosts));
   const declared = apps.flatMap((each) => (each.declared === each.definition ? [] : each.declared));
@@ -133,6 +133,11 @@ function reportRelations(
   const changed = together.filter(({ apps }) => apps.some((name) => find(name)?.change !== 'unchanged'));
   for (const { apps, message } of [...changed, ...apart])
     draft.report('warning', message, find(apps[0])?.definition.at);
+  const estimated = [...changed, ...apart]
+    .flatMap(({ apps }) => apps)
+    .filter((name) => find(name)?.change === 'create');
+  for (const [host, names] of Map.groupBy(union(estimated), (name) => hosts.get(name)?.name))
+    if (host !== undefined) draft.report('note', msg('stacks.host-estimate', { host, names }));
   if (apart.length > 0) return;
   for (const [app, ties] of Map.groupBy(relations.ties, (tie) => tie.app)) {
     const names = ties.map(({ needed }) => needed);
@@ -142,13 +147,15 @@ function reportRelations(
 }
 
 /** Pins the data paths of each app to its host, and notes that. A global app has its paths on every host. */
-function pinDataPaths(draft: Draft, { apps }: PinnedDocument, hosts: Hosts): Pins {
+function pinDataPaths(draft: Draft, { document, fleet }: Input, oldPins: Pins, hosts: Hosts): Pins {
   const pins: Pins = {};
-  for (const { name, dataPaths: paths = [], mode, at } of apps) {
+  for (const { name, dataPaths: paths = [], mode, at } of document.apps) {
     const host = hosts.get(name)?.name;
     if (host === undefined || paths.length === 0 || mode === 'global') continue;
     for (const path of paths) pins[path] = host;
+    const isDecided = fleet.hosts.length === 1 || paths.some((path) => oldPins[path] === host);
     draft.report('note', msg('stacks.pinned', { name, host, paths }), at);
+    if (!isDecided) draft.report('note', msg('stacks.host-estimate', { host, names: [name] }), at);
   }
   return pins;
 }

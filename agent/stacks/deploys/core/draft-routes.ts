@@ -1,5 +1,6 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { ClosedRoute } from '../../../../protocol/schemas/stacks/stack-options.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { describeRemovedRules } from '../../../../protocol/traffic/route-policies.ts';
@@ -13,6 +14,7 @@ import { normalizeAddress } from '../../../traffic/ingress/core/route-validation
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import type { Put, RouteChoices } from './change-set.ts';
+import { closedPathsOf, closeIfNew } from './closed-routes.ts';
 import type { Draft } from './draft.ts';
 import { valueAt } from './overrides/fields.ts';
 import type { Drifts } from './overrides/find-overrides.ts';
@@ -35,6 +37,7 @@ export interface RoutesInput {
   readonly stack: string;
   readonly usedPorts: UsedPorts;
   readonly autoPorts?: boolean | undefined;
+  readonly closedRoutes?: readonly ClosedRoute[] | undefined;
 }
 
 const idOf = ({ app, id }: RouteRecord): string => `${app}/${id}`;
@@ -119,7 +122,7 @@ function reportAccess(draft: Draft, stack: string, old: readonly RouteRecord[], 
  */
 export function draftRoutes(
   draft: Draft,
-  { stack, usedPorts, autoPorts = false, drifts }: RoutesInput & { readonly drifts: Drifts },
+  { stack, usedPorts, autoPorts = false, closedRoutes = [], drifts }: RoutesInput & { readonly drifts: Drifts },
   apps: readonly StackApp[],
   owned: readonly string[],
   pruned: readonly string[],
@@ -142,7 +145,7 @@ export function draftRoutes(
   const leaving = ownedBut(possible);
   const unwanted = deleteAll(leaving);
   const all: RouteChoices[] = inFile.map((wanted) => {
-    const first = wanted.first && commandOf(draft, wanted.first, drifts, leaving);
+    const first = wanted.first && closeIfNew(draft, commandOf(draft, wanted.first, drifts, leaving), closedRoutes);
     const policies = first && (first.options?.policies ?? readRoute(draft.before, first)?.options?.policies);
     // A free port has no policy, so it must not stand in for a protected route.
     const others = policies?.some(hasAccessRule) ? [] : wanted.others;
@@ -158,8 +161,9 @@ export function draftRoutes(
     )
     .map((route) => restorationOf(route))
     .filter((put) => draft.apply(put));
+  const closed = closedPathsOf(draft, chosen, closedRoutes).filter((put) => draft.apply(put));
   reportAccess(draft, stack, old, chosen);
-  const changed = [...all, ...carried.map((put) => [put])]
+  const changed = [...all, ...[...carried, ...closed].map((put) => [put])]
     .filter(([put]) => put !== undefined && hasChanged(draft, put))
     .sort(([a], [b]) => protectedFirst(a, b));
   const added = changed.flat().filter((put) => !old.map(idOf).includes(idOfPut(put)));

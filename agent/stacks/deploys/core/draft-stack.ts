@@ -117,7 +117,7 @@ function draftParts(draft: Draft, input: Input) {
   const { apps, declared, hosts, pins } = draftApps(draft, input, before.pins, orphans);
   const definitions = apps.map(({ definition }) => definition);
   const settings = apps.flatMap((each) => draftAppSettings(draft, each, drifts.get(each.app.name)));
-  const volumes = draftVolumes(draft, stack, document, apps, hosts);
+  const volumes = draftVolumes(draft, stack, document, apps, hosts, input.fleet.hosts.length);
   const routes = draftRoutes(draft, input, definitions, before.routes, orphans.pruned);
   const releaseCommands = draftReleaseCommands(draft, input, apps, orphans.pruned);
   const withOverrides: PinnedDocument = { ...document, apps: definitions };

@@ -102,6 +102,7 @@ export function draftVolumes(
   { volumes = [] }: PinnedDocument,
   apps: readonly DraftedApp[],
   hosts: ReadonlyMap<string, Host>,
+  hostCount: number,
 ) {
   const commands: Command[] = [];
   const seeds: string[] = [];
@@ -119,6 +120,8 @@ export function draftVolumes(
     if (host === undefined) continue;
     if (names.length > 1) draft.report('note', msg('stacks.together', { names, host: host.name, volume }), at);
     if (currentCopy(draft.view, stack, volume) !== undefined) continue;
+    if (names.length > 1 && hostCount > 1)
+      draft.report('note', msg('stacks.host-estimate', { host: host.name, names }), at);
     if (seed && seed.id === undefined) seeds.push(volume);
     else commands.push(...draftNewVolume(draft, stack, declared, users, host));
   }

@@ -96,6 +96,6 @@ function checkDirectoriesCopied({ document, options }: ResolvedDeploy, { outdate
 
 /** Returns the options that are stored in the change set, with which a retry plans the deploy again. */
 function retryOptionsOf(options: DeployOptions) {
-  const { prune, autoPorts, reset, rollback, healthyDeadlineMs, ttlMs, acceptedRisks } = options;
-  return withoutUndefined({ prune, autoPorts, reset, rollback, healthyDeadlineMs, ttlMs, acceptedRisks });
+  const { prune, autoPorts, closedRoutes, reset, rollback, healthyDeadlineMs, ttlMs, acceptedRisks } = options;
+  return withoutUndefined({ prune, autoPorts, closedRoutes, reset, rollback, healthyDeadlineMs, ttlMs, acceptedRisks });
 }

@@ -2,10 +2,13 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { isJob } from '../../../../protocol/workloads/run-state.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
+import { STACK_PREFIX } from '../../../foundation/catalog/core/stack-id.ts';
 import { failureOf } from '../../../foundation/operations/steps.ts';
 import { encryptPlugin } from '../../../storage/volumes/plugin-options.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { planDecisions } from '../../../workloads/apps/local-decisions.ts';
 import type { ChangeSet, PinnedApp, PinnedDocument } from '../core/change-set.ts';
 import { isAdopted, withoutAdopted, withoutServices } from '../core/database-parts.ts';
@@ -52,6 +55,7 @@ export async function draftDeploy(
 
   const { draft, actor, isRestricted } = newDraft(deps, stack, context.actor);
   draft.notices.push(...notices);
+  reportFormerName(draft, stack, actor);
   const { needs, risks: needRisks } = checkNeeds(deps, draft, input, document, actor);
   const takeoverCommands = takeover?.prepare(draft, document) ?? [];
   const drafted = draftStack(draft, {
@@ -90,6 +94,19 @@ function newDraft(deps: StacksDeps, stack: string, sender: Actor) {
     return decide(command, ...args);
   });
   return { draft, actor, isRestricted: Boolean(restriction) };
+}
+
+/** Warns if the first deploy of a stack uses the old name of a renamed one, as `shoal up` does in that stack's directory. */
+function reportFormerName(draft: Draft, stack: string, { role, teams = [] }: Actor): void {
+  const { before } = draft;
+  if (deployStateOf(before, stack) !== undefined) return;
+  for (const {
+    value: { name, lastRename },
+  } of before.list(STACK_PREFIX)) {
+    if (!lastRename?.formerNames?.includes(stack)) continue;
+    const isVisible = role === 'admin' || teams.some(({ team }) => team === ownerOf(before, 'stack', name));
+    if (isVisible) draft.report('warning', msg('renames.former-name', { stack, name }));
+  }
 }
 
 /** Returns the hosts that the apps may use. The apps of a takeover stay on the host of the containers that they replace. */

@@ -32,6 +32,7 @@ export function PlanView({ planned: { plan, routes, needs, isStale, problem } }:
       {plan.auctions.map((auction) => (
         <Placements key={`${auction.version} ${auction.wanted[0]}`} auction={auction} />
       ))}
+      {plan.auctions.some(({ placed }) => placed.length > 0) && <p class="muted">{t('plan.estimate')}</p>}
     </div>
   );
 }

@@ -22,5 +22,7 @@ export const renames = {
   'renames.secret': '密钥 {name}',
   'renames.app': '应用 {name} 的设置',
   'renames.unhealthy': '这些应用在重启后不健康：{apps}。它们可能仍在使用旧名称。查看原因：shoal stack show {stack}',
+  'renames.former-name':
+    '堆栈“{stack}”已重命名为“{name}”，因此本次部署会创建第二个堆栈，其中没有它的数据。要更新已重命名的堆栈，请运行：shoal up {name}',
   'renames.deploy-outdated': '堆栈在此次部署期间被重命名。请重新部署。',
 } as const;

@@ -78,6 +78,7 @@ export const stacks = {
   'stacks.free-port': '{app} 发布在端口 {port} 上，而不是 {address}。',
   'stacks.default-route':
     '{app} 是入口的默认路由，支持 HTTP 和 HTTPS。它看到的是私有地址，而不是客户端的地址，因此它自己的地址规则必须使用 X-Forwarded-For。',
+  'stacks.host-estimate': '{names} 所在的主机 {host} 只是预估，因为主机在部署运行时才选定。',
   'stacks.together': '{names} 共享卷“{volume}”，因此一起运行在 {host} 上。',
   'stacks.pinned':
     '{name} 使用 {host} 上的 {paths}，因此固定在该主机上。如果数据在其他主机上，请添加约束 node.hostname == HOST。',

@@ -18,8 +18,10 @@ export const traps = {
   'traps.database-published':
     '数据库 {name} 的端口 {port} 对任何能访问主机的人开放，不受主机防火墙限制，如果只有应用使用它，请不要发布。',
   'traps.isolation-ended': '{name} 原先无法对外连接，加入非内部网络后将可以访问互联网。',
-  'traps.still-used': '{name} 将停止运行，但 {clients} 的设置中仍有它的地址。',
+  'traps.still-used': '{name} 将停止运行，但 {clients} 仍在使用它。',
   'traps.network-left': '{name} 与 {peers} 不再有共同的网络，除非同时列出它原先的网络，否则它们之间的连接会失败。',
+  'traps.volume-hides-code':
+    '卷“{volume}”遮盖了 {name} 的镜像在 {path} 中的新文件，因为 Docker 只填充卷一次，请只把它挂载到应用写入数据的位置。',
   'traps.sleeps': '{name} 休眠期间来自 {clients} 的连接会失败，请为它添加内部路由或关闭休眠。',
   'traps.authentication-stopped': '{name} 将停止运行，{routes} 上由它认证的请求将收到状态码 503。',
   'traps.role-removed': '{name} 不再声明角色 {roles}，使用该角色的路由和应用将无法连接。',

@@ -167,6 +167,7 @@ const cases: [string, Services | undefined, Services[], Services[]][] = [
     [
       { web: client, next: '' },
       { web: env('API_HOST=api'), api: stopped },
+      { web: 'depends_on: [api]', api: stopped },
     ],
     [
       { web: env('NAME=api', 'URL=http://api:pw@api.example.com') },
@@ -188,7 +189,11 @@ const cases: [string, Services | undefined, Services[], Services[]][] = [
   [
     'traps.sleeps',
     undefined,
-    [{ web: client, api: sleeping() }],
+    [
+      { web: client, api: sleeping() },
+      { web: 'depends_on: [api]', api: sleeping() },
+      { web: 'links: [api]', api: sleeping() },
+    ],
     [
       { web: client, api: sleeping('{ route: 80, internal: true }') },
       { web: `${client}, x-shoal: { sleepAfter: 1h }`, api: sleeping() },
@@ -262,6 +267,23 @@ it('checks the commands that have no plan', async () => {
   expect(await cli(`${web} --constraint host==h1 --dry-run`)).not.toContain('warning');
   expect(await cli(web)).toContain('warning: web can move to a host');
   expect(await cli('app rm solo/db --yes')).toContain('warning: db stops running');
+});
+
+it('warns the apps that have a link to a database, in any stack', async () => {
+  await cli('db create owner/db --engine postgres --memory 64M --detach');
+  for (const stack of ['owner', 'guest']) {
+    await cli(`deploy ${stack}/web --image test:1`);
+    await cli(`db link owner/db ${stack} --no-restart`);
+  }
+  expect(await cli('scale owner/db 0 --detach')).toMatch(/db stops running, but web.*guest\/web still use it/);
+});
+
+it('calls a host an estimate until the data is there', async () => {
+  const file = { web: stored, other: stored, third: 'volumes: ["/srv/files:/files"]' };
+  const estimatesOf = async (stack: string) =>
+    (await plan(stack, file)).notices.filter(({ detail }) => detail.includes('only an estimate'));
+  expect(await estimatesOf('fresh')).toHaveLength(2);
+  expect(await estimatesOf(await deploy(file))).toEqual([]);
 });
 
 it('prints a warning once for all services, and repeats no note about an unchanged one', async () => {

@@ -95,6 +95,14 @@ export function liveSecretFields(view: CatalogView, input: Omit<OverridesInput, 
   return secretFields(input, values);
 }
 
+/** Checks whether a request resets an override. A selector's `field` can also name the part that has it, such as a whole route. */
+export function isSelected(reset: OverrideSelector | undefined, name: string, change: Pick<Change, 'path'>): boolean {
+  if (reset === undefined || (reset.app ?? name) !== name) return false;
+  const field = fieldNameOf(change);
+  const isListed = reset.only?.some((each) => (each.app ?? STACK) === name && each.field === field) ?? true;
+  return isListed && [undefined, field, fieldNameOf({ path: change.path.slice(0, 1) })].includes(reset.field);
+}
+
 function driftOf(view: CatalogView, input: OverridesInput, name: string): Drift | undefined {
   const { stack, history, reset } = input;
   const [deployed, attempted] = [history.baselines, history.attempted].map((all) =>
@@ -121,10 +129,7 @@ function driftOf(view: CatalogView, input: OverridesInput, name: string): Drift 
     if (fields.mode !== declared.mode && !isSpecKey(key) && !isRouteKey(key)) return false;
     return isByUser(change, fields, pinnedHosts) && !isExplained(change, implied);
   });
-  const isReset = (change: Change) =>
-    reset !== undefined &&
-    (reset.app ?? name) === name &&
-    [undefined, fieldNameOf(change), fieldNameOf({ path: change.path.slice(0, 1) })].includes(reset.field);
+  const isReset = (change: Change) => isSelected(reset, name, change);
   const isAttempted = live?.version.number === attempted?.version && (!history.isUndone || live?.app.mode === 'job');
   const version = live && !isAttempted ? versionOverrideOf(view, live, baseline) : undefined;
   return { baseline, live, overrides, version, wanted: overrides.filter((change) => !isReset(change)), leftovers };

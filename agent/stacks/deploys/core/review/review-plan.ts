@@ -1,11 +1,12 @@
 import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import type { StackReview, StackRisk } from '../../../../../protocol/schemas/stacks/stack-review.ts';
 import type { Baseline, PinnedApp, PinnedDocument, Put } from '../change-set.ts';
+import { type Dependencies, dependenciesIn } from '../dependencies.ts';
 import type { Draft } from '../draft.ts';
 import { readLiveApp } from '../overrides/app-fields.ts';
 import { baselineOf, emptyBaseline, STACK, secretFields } from '../overrides/baselines.ts';
 import { type Change, changesBetween, type Fields, fieldNameOf, isSame, valueAt } from '../overrides/fields.ts';
-import { type Drift, liveSecretFields, type OverridesInput } from '../overrides/find-overrides.ts';
+import { type Drift, isSelected, liveSecretFields, type OverridesInput } from '../overrides/find-overrides.ts';
 import { staysRemoved } from '../overrides/merge-route.ts';
 import { isRouteKey, routeKeyOf } from '../overrides/route-fields.ts';
 import { readRoute } from '../plan-routes.ts';
@@ -23,6 +24,8 @@ export interface ReviewInput extends OverridesInput {
   /** Those that come from the source, and not from a comparison of states. */
   readonly sourceRisks?: readonly Risk[] | undefined;
   readonly keyedHash: (value: unknown) => string;
+  /** Reads what each app depends on in the current deploy. */
+  readonly readDependencies: () => Dependencies;
 }
 
 interface Reviewed {
@@ -108,11 +111,12 @@ interface Drafted extends Pick<RisksInput, 'drifts' | 'pruned' | 'pins'> {
 /** Reports the traps that are errors or warnings, and returns those that a user must confirm. */
 function* reviewTraps(
   draft: Draft,
-  { stack, secrets }: ReviewInput,
+  { stack, secrets, readDependencies }: ReviewInput,
   { document, pruned, hostCount }: Drafted,
 ): Generator<Risk> {
   const names = document.apps.map(({ name }) => name);
-  for (const { level, app, message } of findTraps(draft, { stack, names, pruned, hostCount, secrets })) {
+  const dependencies = { before: readDependencies(), after: dependenciesIn(document.apps) };
+  for (const { level, app, message } of findTraps(draft, { stack, names, pruned, hostCount, secrets, dependencies })) {
     if (level === 'risk') yield { kind: 'unsafe-change', app, message, needsConfirmation: true, blocksPush: true };
     else draft.report(level, message, document.apps.find(({ name }) => name === app)?.at);
   }
@@ -176,8 +180,8 @@ export function reviewPlan(draft: Draft, input: ReviewInput, drafted: Drafted) {
     for (const change of drifts.get(name)?.overrides.filter(({ path }) => !isRouteKey(path[0])) ?? [])
       review.overrides.push({ ...describeChange(name, change, input.mask), outcome: 'replaced' });
   for (const [name, { version }] of drifts) {
-    const isReset = input.reset && (input.reset.app ?? name) === name && (input.reset.field ?? 'version') === 'version';
-    if (version && isReset) review.overrides.push({ ...describeChange(name, version, input.mask), outcome: 'reset' });
+    if (version && isSelected(input.reset, name, version))
+      review.overrides.push({ ...describeChange(name, version, input.mask), outcome: 'reset' });
   }
   reportOutcomes(draft, input, review.overrides);
   const next = [...baselines.values()];

@@ -4,6 +4,7 @@ import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts
 import { runningOperation } from '../../../../workloads/apps/core/operations.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { serverOf } from '../database-servers.ts';
+import type { Dependencies } from '../dependencies.ts';
 import type { Draft } from '../draft.ts';
 import { readLiveApp } from '../overrides/app-fields.ts';
 import { currentSecret, type SecretCodec } from '../plan-objects.ts';
@@ -30,6 +31,7 @@ const TRAPS: readonly (readonly [Level, Trap])[] = [
   ['warning', database.storageLosesWrites],
   ['warning', data.hostPathNotPinned],
   ['warning', data.copiesEnded],
+  ['warning', data.volumeHidesCode],
   ['warning', access.databasePublished],
   ['warning', access.isolationEnded],
   ['warning', outage.usedAppStopped],
@@ -47,6 +49,7 @@ interface TrapsInput {
   readonly pruned: readonly string[];
   readonly hostCount: number;
   readonly secrets: Pick<SecretCodec, 'decrypt'>;
+  readonly dependencies: Readonly<Record<'before' | 'after', Dependencies>>;
 }
 
 /** Finds the host of each URL and `HOST:PORT`. A bare word counts only in a variable such as `DB_HOST`. */
@@ -61,7 +64,7 @@ function namedHostsOf({ env = {}, command = [] }: StoredSpec): string[] {
 }
 
 /** Returns the means to read the apps of a stack from one view. */
-function stackIn(view: CatalogView, { stack, pruned, hostCount, secrets }: TrapsInput) {
+function stackIn(view: CatalogView, { stack, pruned, hostCount, secrets }: TrapsInput, dependencies: Dependencies) {
   let all: Subject[] | undefined;
   function runningApps(): Subject[] {
     all ??= view.list(appRecords.prefix(stack)).flatMap(({ value }) => read(value.name) ?? []);
@@ -80,15 +83,16 @@ function stackIn(view: CatalogView, { stack, pruned, hostCount, secrets }: Traps
       .reduce((sum, each) => sum + (live.app.mode ? 1 : each.replicas && (each.autoscale?.max ?? each.replicas)), 0);
     // A database that shares an env file with the other apps does not connect to the hosts in it.
     const namedHosts = new Set(serverOf(spec) && !spec.command && !spec.entrypoint ? [] : namedHostsOf(spec));
-    return { ...live, name, spec, replicas, namedHosts, view, hostCount, runningApps, secretValueOf };
+    const dependsOn = dependencies.get(name) ?? [];
+    return { ...live, name, spec, replicas, namedHosts, dependsOn, view, hostCount, runningApps, secretValueOf };
   }
   return { read, runningApps };
 }
 
 /** Lists the traps that a change leads into. One that applied before the change is not reported again. */
 export function findTraps({ before, view }: Pick<Draft, 'before' | 'view'>, input: TrapsInput) {
-  const past = stackIn(before, { ...input, pruned: [] });
-  const planned = stackIn(view, input);
+  const past = stackIn(before, { ...input, pruned: [] }, input.dependencies.before);
+  const planned = stackIn(view, input, input.dependencies.after);
   const removed = input.pruned.flatMap((name) => past.read(name) ?? []);
   const found = new Map<string, { readonly level: Level; readonly app: string; readonly message: Message }>();
   for (const name of [...input.names, ...input.pruned]) {

@@ -4,8 +4,15 @@ import { appNamesOf } from '../../../../../protocol/workloads/app-names.ts';
 import { PROGRAM_SETTINGS, programSettingsOf, shownNamesOf } from '../../../../../protocol/workloads/host-programs.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { liveRoutes } from '../../../../traffic/ingress/core/live-routes.ts';
-import { covers, databaseKeyOf, linksOf } from '../../../../traffic/network/core/database-links.ts';
+import {
+  appsOf,
+  brokenRuleOf,
+  covers,
+  databaseKeyOf,
+  linksOf,
+} from '../../../../traffic/network/core/database-links.ts';
 import { attachmentsOf } from '../../../../traffic/network/core/desired-state.ts';
+import { linkRecords } from '../../../../traffic/network/records.ts';
 import { adoptedProjectRecords } from '../../records.ts';
 import { lastingMountsOf, type Subject, type Trap } from './trap.ts';
 
@@ -16,17 +23,39 @@ const namesOf = ({ app: { stack }, name, spec }: Subject): string[] => [
 
 const connects = (client: Subject, names: readonly string[]) => names.some((name) => client.namedHosts.has(name));
 
-const clientsOf = (app: Subject, names = namesOf(app)): Subject[] =>
-  app.runningApps().filter((other) => other.name !== app.name && connects(other, names));
+const isLinked = (client: Subject, server: Subject): boolean =>
+  linksOf(client.view, client.app.stack).some(
+    (link) => covers(link, client.name) && databaseKeyOf(link) === `${server.app.stack}/${server.name}`,
+  );
+
+/** Checks whether an app has an address of another, depends on it, or has a link to it. A job in `depends_on` is only waited for. */
+const uses = (client: Subject, server: Subject, names = namesOf(server)): boolean =>
+  connects(client, names) ||
+  (server.app.mode !== 'job' && client.dependsOn.includes(server.name)) ||
+  isLinked(client, server);
+
+const otherAppsOf = (app: Subject): Subject[] => app.runningApps().filter(({ name }) => name !== app.name);
+
+const clientsOf = (app: Subject, names?: string[]): Subject[] =>
+  otherAppsOf(app).filter((other) => uses(other, app, names));
+
+/** Lists the apps of other stacks that have a link to a database, as `STACK/APP`. A database has a volume. */
+function linkedFromOutside({ view, app, spec }: Subject): string[] {
+  if (spec.volumes === undefined) return [];
+  return view
+    .list(linkRecords.prefix())
+    .map(({ value }) => value)
+    .filter((link) => link.stack !== app.stack && databaseKeyOf(link) === `${app.stack}/${app.name}`)
+    .flatMap((link) => (brokenRuleOf(view, link) ? [] : appsOf(view, link)))
+    .map(({ stack, name }) => `${stack}/${name}`);
+}
 
 const networksOf = ({ spec }: Subject): string[] => attachmentsOf(spec).map(({ name }) => name);
 
 const canReach = (client: Subject, server: Subject): boolean =>
   [client, server].some(({ spec }) => spec.networkMode === 'host') ||
   networksOf(client).some((name) => networksOf(server).includes(name)) ||
-  linksOf(client.view, client.app.stack).some(
-    (link) => covers(link, client.name) && databaseKeyOf(link) === `${server.app.stack}/${server.name}`,
-  );
+  isLinked(client, server);
 
 export const usedAppStopped: Trap = (app, old) => {
   if (app.replicas > 0 || old.replicas === 0) return undefined;
@@ -35,12 +64,13 @@ export const usedAppStopped: Trap = (app, old) => {
     app,
     namesOf(old).filter((name) => !remaining.has(name)),
   ).map(({ name }) => name);
+  clients.push(...linkedFromOutside(app));
   return clients.length > 0 && msg('traps.still-used', { name: app.name, clients });
 };
 
 export const networkLeft: Trap = (app, old) => {
   if (networksOf(old).every((name) => networksOf(app).includes(name))) return undefined;
-  const isCutOff = (client: Subject, server: Subject) => connects(client, namesOf(server)) && !canReach(client, server);
+  const isCutOff = (client: Subject, server: Subject) => uses(client, server) && !canReach(client, server);
   const cutOffFrom = (one: Subject) =>
     one.runningApps().flatMap((other) => (isCutOff(one, other) || isCutOff(other, one) ? other.name : []));
   const known = [app.name, ...cutOffFrom(old)];
@@ -55,6 +85,7 @@ export const usedAppSleeps: Trap = (app) => {
   const clients = clientsOf(app).flatMap((client) =>
     client.app.sleepAfterMs && client.spec.compose ? [] : client.name,
   );
+  clients.push(...linkedFromOutside(app));
   return clients.length > 0 && msg('traps.sleeps', { name: app.name, clients });
 };
 
@@ -73,10 +104,12 @@ export const authenticationAppStopped: Trap = ({ name, app: { stack }, replicas,
 export const usedRoleRemoved: Trap = (app, old) => {
   const isUsed = (role: string) =>
     app.routes.some((route) => route.role === role) ||
-    clientsOf(
-      app,
-      namesOf(app).map((name) => `${role}.${name}`),
-    ).length > 0;
+    otherAppsOf(app).some((other) =>
+      connects(
+        other,
+        namesOf(app).map((name) => `${role}.${name}`),
+      ),
+    );
   const roles = (old.spec.roles ?? []).flatMap(({ name }) =>
     !app.spec.roles?.some((role) => role.name === name) && isUsed(name) ? name : [],
   );

@@ -13,6 +13,8 @@ export interface Subject extends LiveApp {
   readonly replicas: number;
   /** The host names in its variables and its command. */
   readonly namedHosts: ReadonlySet<string>;
+  /** The apps in its `depends_on`. */
+  readonly dependsOn: readonly string[];
   readonly view: CatalogView;
   readonly hostCount: number;
   /** Lists the apps of the stack that have replicas. Call it last, because it reads them all. */
