@@ -20,11 +20,11 @@ const stateOf = (stack: string) => ({
 
 it.each([
   'scale drift/web 0',
-  'autoscale drift/web --min 2 --max 3',
+  'app autoscale set drift/web --min 2 --max 3',
   'upgrade drift/web -e MODE=debug',
   'upgrade drift/web --image test:2',
   'app set drift/web --description mine',
-  'route rm drift/web drift.test:80',
+  'route rm drift/web drift.test:80 --yes',
   'route add drift/web drift.test:80 --allow 192.168.0.0/16',
   'route add drift/web other.test:80',
   'container stop drift/web/0',
@@ -47,7 +47,7 @@ it.each([
 it('keeps the overrides that the files have, also one that turns a setting off', async () => {
   const web = 'x-shoal: { autoscale: { min: 1, max: 2 }, routes: [{ route: "kept.test:80", sticky: true }] }';
   await cli('up kept', { files: composeOf(web) });
-  await cli('autoscale kept/web --off');
+  await cli('app autoscale rm kept/web');
   await cli('scale kept/web 2');
   await cli('route add kept/web kept.test:80 --no-sticky');
   const files = await exportOf('kept');
@@ -61,7 +61,7 @@ it('keeps the overrides that the files have, also one that turns a setting off',
 it('starts an autoscaled app that was scaled to 0, and reports a rollback that holds', async () => {
   await cli('deploy own/web --image test:1');
   await cli('upgrade own/web -e A=1');
-  await cli('autoscale own/web --min 2 --max 3');
+  await cli('app autoscale set own/web --min 2 --max 3');
   const files = await exportOf('own');
   await cli('scale own/web 0');
   await cli('apply -f - --yes', files);
@@ -113,7 +113,7 @@ it('applies the rest with --skip-unknown, and prunes nothing from a list that ha
   await cli('apply -f - --yes', { input: 'hosts: {h1: {labels: {disk: ssd}}}\nclusters: {old: {}}' });
   const input = (await attempt('export --with-values')).stdout.replace('  h1:', '  h9:').replace('  old:', '  new:');
   const output = await cli('apply -f - --prune --yes --skip-unknown', { input });
-  expect(output).toMatch(/host h9 is skipped.*2 changes applied/s);
+  expect(output).toMatch(/is skipped: there is no host h9.*2 changes applied/s);
   expect((await attempt('export')).stdout).toMatch(/ new:.*h1:\s+labels:\s+disk: ssd/s);
 }, 60_000);
 
@@ -125,7 +125,7 @@ it('takes a host with the name of a protocol', async () => {
 
 it('says who has the address of a route that the stack lacks, and does not try to take it', async () => {
   await cli('up lost', { files: composeOf('x-shoal: { routes: ["lost.test:80"] }') });
-  await cli('route rm lost/web lost.test:80');
+  await cli('route rm lost/web lost.test:80 --yes');
   await cli('route add own/web lost.test:80');
   const files = await exportOf('lost');
   for (const output of [await cli('stack show lost'), await cli('apply -f - --yes', files)]) {
