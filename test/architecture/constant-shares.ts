@@ -120,6 +120,7 @@ export const notShared = {
     registry/auth-cache:EXPIRES_IN_S_MAX blobs/certificate:CERTIFICATE_BYTES_MAX blobs/der:VALUES_MAX registry/find-lineage:COMPARED_MAX
     registry/find-lineage:RELATED_MAX access/http-client:REDIRECTS_MAX blobs/blob-calls:ANNOUNCED_MAX blobs/blob-calls:HOLDERS_MAX
     blobs/blob-calls:LOCATED_MAX blobs/blob-calls:SKIPPED_TRACKERS_MAX registry/image-views:BASE_TAGS_MAX registry/images:DELETED_MANIFESTS_MAX
+    registry/copied-paths:COPIES_MAX registry/copied-paths:ENTRIES_MAX
     registry/annotations:ANNOTATIONS_MAX registry/mesh-registry:CONFIG_BYTES_MAX blobs/partial-file:UNSYNCED_BYTES_MAX
     volumes/related-hosts:CHOICES_MAX deploys/present:HOST_URLS_MAX
     blobs/peer-connections:ADDRESSES_MAX blobs/pieces:PIECES_MAX blobs/pieces:PIECE_BYTES_MAX blobs/replication:SKIPPED_MAX

@@ -31,10 +31,10 @@ const CANARY = [step('upgrade-app', { canary: true, tag: 2, 'stops first': false
 
 /** The steps that create what an action needs, by the actions that need it. */
 const byActions: Readonly<Record<string, readonly Preparation[]>> = {
-  'remove-stack rename-stack transfer-stack build-upload add-route apply apply-earlier-export': STACK,
+  'remove-stack rename-stack transfer-stack build-upload add-route apply': STACK,
   'upgrade-app scale restart-app set-app remove-app undeploy': STACK,
   'stop-container restart-container kill-container remove-container delete-route': STACK,
-  'set-variable promote': SOURCE,
+  'set-variable promote apply-earlier-export': SOURCE,
   fork: [REMOVE_COPY, ...SOURCE],
   'restore-as': [REMOVE_COPY, ...BACKUP],
   'roll-back-stack': [

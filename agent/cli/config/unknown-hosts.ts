@@ -1,6 +1,5 @@
-import { keysOf, type Live, type Unknown } from './kind.ts';
+import { type Kind, keysOf, type Live, type Unknown } from './kind.ts';
 import type { Mesh } from './mesh.ts';
-import type { Entry } from './read-entry.ts';
 import { isMapping } from './values.ts';
 
 export async function unknownHost(host: string, list: readonly string[], mesh: Mesh): Promise<Unknown | undefined> {
@@ -20,7 +19,11 @@ function hostsIn(value: unknown): string[] {
 }
 
 /** Finds an unknown host in the values of an entry. One that the mesh has there already was removed since, and is no misspelling. */
-export async function unknownHostIn(entry: Entry, live: Live | undefined, mesh: Mesh): Promise<Unknown | undefined> {
+export async function unknownHostIn(
+  entry: Live & { readonly kind: Kind },
+  live: Live | undefined,
+  mesh: Mesh,
+): Promise<Unknown | undefined> {
   const stored = hostsIn(live?.values);
   for (const host of hostsIn(entry.values).filter((each) => !stored.includes(each))) {
     const unknown = await unknownHost(host, keysOf(entry.kind, entry.names), mesh);

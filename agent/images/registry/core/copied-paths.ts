@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import { isMapping } from '../../../../protocol/foundation/setting-reader.ts';
 import type { ManifestFacts } from '../../../../protocol/schemas/images/image.ts';
 
@@ -26,6 +25,15 @@ function wordsOf(line: unknown): string[] {
     .split(/\s+/);
 }
 
+function resolve(directory: string, path: string): string {
+  const parts: string[] = [];
+  for (const part of (path.startsWith('/') ? path : `${directory}/${path}`).split('/')) {
+    if (part === '..') parts.pop();
+    else if (part !== '' && part !== '.') parts.push(part);
+  }
+  return `/${parts.join('/')}`;
+}
+
 /** Returns the `copies` of a manifest's record. */
 export function copiesOfConfig(config: unknown): ManifestFacts['copies'] {
   if (!isMapping(config) || !isMapping(config.rootfs)) return undefined;
@@ -36,7 +44,7 @@ export function copiesOfConfig(config: unknown): ManifestFacts['copies'] {
     const layer = entry.empty_layer ? undefined : layers.shift();
     const layerId = typeof layer === 'string' ? layer : '';
     const [instruction, ...words] = wordsOf(entry.created_by);
-    const path = posix.resolve('/', directory, words.at(-1) ?? '');
+    const path = resolve(directory, words.at(-1) ?? '');
     if (path.length > PATH_LENGTH_MAX) continue;
     if (instruction === 'WORKDIR') directory = path;
     const isCopy = instruction === 'COPY' || instruction === 'ADD';
