@@ -13,6 +13,7 @@ import { mountRisks } from './core/review/mount-risks.ts';
 import { findTraps } from './core/traps/find-traps.ts';
 import type { StacksDeps } from './deps.ts';
 import { secretCodecOf } from './overrides.ts';
+import { dependenciesOf } from './present.ts';
 import { checkStoredVersion } from './source/foreign-source.ts';
 
 /** The commands that change a stack without a plan. */
@@ -57,7 +58,10 @@ function trapsOf(deps: StacksDeps, command: Reviewed, actor: Actor) {
     .flatMap(({ value }) => (own === undefined || value.sleepAfterMs || routed.includes(value.name) ? value.name : []));
   const names = own === undefined ? others : [own, ...others];
   const hosts = deps.platform.hosts();
-  const traps = findTraps(draft, { stack, names, pruned: [], hosts, secrets: secretCodecOf(deps, stack) });
+  const current = dependenciesOf(deps, stack);
+  const dependencies = { before: current, after: current };
+  const secrets = secretCodecOf(deps, stack);
+  const traps = findTraps(draft, { stack, names, pruned: [], hosts, secrets, dependencies });
   if (command.kind !== 'app.deploy' && command.kind !== 'app.rollback') return traps;
   const appIn = (view: CatalogView) => {
     const live = readLiveApp(view, stack, command.app);
