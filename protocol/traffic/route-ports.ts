@@ -38,7 +38,6 @@ export const redirectedRoutes = <T extends RouteTarget>(planned: readonly T[], e
     return old?.targetPort !== targetPort || old.role !== role;
   });
 
-
 /** Returns the container's TCP ports that a spec publishes on its host. */
 export const tcpPortsOf = ({ ports = [] }: Pick<VersionSpec, 'ports'>): number[] =>
   ports.flatMap(({ container, protocol }) => (protocol === 'udp' ? [] : container));
