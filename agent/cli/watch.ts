@@ -178,11 +178,7 @@ function reportOutcome(session: Session, operation: Operation, isCancelExpected 
 
 /** Builds the error for a failed operation from its problem, its failed replicas and the last auction's refusals. */
 export function operationError(session: Session, operation: Operation): CliError {
-  const problem = operation.problem ?? {
-    code: operation.state === 'cancelled' ? 'cancelled' : 'internal',
-    title: operation.state === 'cancelled' ? 'Cancelled' : 'The operation failed',
-    detail: '',
-  };
+  const problem = operation.problem ?? { code: 'internal', title: 'The operation has ended', detail: '' };
   const what = `${operationTitle(operation)} ${operation.state}: ${formatProblem(problem)}`;
   // Exit code 7 would mean that the operation is still running, but this one has ended.
   const exitCode = problem.code === 'timeout' ? exitCodes.failed : exitCodeOf(problem.code);

@@ -64,11 +64,12 @@ const operationTones: Readonly<Record<Operation['state'], Tone>> = {
   succeeded: 'ok',
   failed: 'bad',
   cancelled: 'idle',
+  superseded: 'idle',
 };
 
-export const operationState = ({ state, problem }: Operation): StatusDisplay => ({
+export const operationState = ({ state }: Operation): StatusDisplay => ({
   tone: operationTones[state],
-  label: state === 'cancelled' && problem?.code === 'superseded' ? 'operation.superseded' : `operation.${state}`,
+  label: `operation.${state}`,
 });
 
 /** Returns the change that an app is going through, which is shown beside its state. */

@@ -23,6 +23,7 @@ const stateCodes = {
   succeeded: 'apps.operation-succeeded',
   failed: 'apps.operation-failed',
   cancelled: 'apps.operation-cancelled',
+  superseded: 'operations.was-superseded',
 } as const;
 
 export const operationKindName = (kind: AppOperationRecord['kind']): Message => msg(nameCodes[kind]);

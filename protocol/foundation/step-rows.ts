@@ -35,13 +35,14 @@ function withoutCause(step: Step, { problem }: Shown): Step {
   return step.state === 'failed' && problem?.detail.includes(detail) ? rest : step;
 }
 
+/** What something waits for, since when and until when. */
+export type Hold = Detail & Partial<Pick<NonNullable<ChildOperation['waiting']>, 'since' | 'until' | 'silentHosts'>>;
+
 /** Returns why an operation is held up, unless one of the given steps says so. */
 export function holdOf({ paused, waiting }: Pick<ChildOperation, 'paused' | 'waiting'>, steps: readonly Step[]) {
-  const hold: (Detail & { readonly since?: string }) | undefined = paused
-    ? { ...paused, ...(waiting && { since: waiting.since }) }
-    : waiting;
+  const hold: Hold | undefined = paused ? { ...paused, ...(waiting && { since: waiting.since }) } : waiting;
   const isShown = steps.some(({ state, detail }) => state === 'waiting' && detail && hold?.detail.endsWith(detail));
-  return isShown ? undefined : hold;
+  return isShown && hold?.silentHosts === undefined ? undefined : hold;
 }
 
 /** The states of steps, from the most to the least urgent. */
@@ -51,6 +52,7 @@ export const urgentFirst: readonly Step['state'][] = [
   'running',
   'pending',
   'cancelled',
+  'interrupted',
   'skipped',
   'done',
 ];

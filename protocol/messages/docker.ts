@@ -1,6 +1,6 @@
 /** English templates for the messages of `agent/foundation/docker`. */
 export const docker = {
-  'docker.call-cancelled': 'The call to Docker was cancelled.',
+  'docker.call-cancelled': 'The call to Docker was interrupted.',
   'docker.timeout': 'Docker did not respond within {seconds} s.',
   'docker.event-stream-ended': 'Docker closed the event stream.',
   'docker.pull-stalled': 'The pull of {reference} timed out because it made no progress.',

@@ -1,5 +1,7 @@
 /** Messages of drills. */
 export const drills = {
+  'drills.interrupted':
+    'The drill was stopped, because the mesh is being restored or the stack can no longer be drilled.',
   'drills.too-often': 'Scheduled drills must be at least one hour apart, because each downloads all data of the stack.',
   'drills.partial': 'The backup is partial. It lacks: {names}. See why with: shoal backup show {backup}',
   'drills.not-backed-up':

@@ -94,7 +94,7 @@ export const images = {
   'images.no-space-for-blob': 'This host does not have enough disk space for {digest}.',
   'images.peer-blob-corrupt':
     'The data from other hosts does not match the digest {digest}. It is being downloaded again.',
-  'images.download-cancelled': 'The download was cancelled because no client needs it any more.',
+  'images.download-cancelled': 'The download was stopped because no client needs it any more.',
   'images.agent-stopping': 'The agent is stopping.',
   'images.catalog-not-synced': 'This host has not synced the catalog yet. Try again later.',
 

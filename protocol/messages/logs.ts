@@ -4,7 +4,7 @@ export const logs = {
   // Reading logs
   'logs.app-not-found': 'App "{app}" does not exist.',
   'logs.container-gone': 'The container is no longer on this host.',
-  'logs.request-cancelled': 'The log request was cancelled.',
+  'logs.request-cancelled': 'The log request was interrupted.',
   'logs.read-failed': 'Cannot read the log because of an unexpected error.',
   'logs.connection-lost': 'The connection to the host or to its Docker engine was lost. Check it with `shoal doctor`.',
   'logs.invalid-stream': 'Cannot read the log because the host sent invalid data.',

@@ -14,7 +14,7 @@ export const mesh = {
   'mesh.response-malformed': "Cannot decode the host's response.",
   'mesh.unknown-method': 'The host does not support this request. Check its agent version.',
   'mesh.unknown-stream': 'The host does not support this type of stream. Check its agent version.',
-  'mesh.call-cancelled': 'The request was cancelled.',
+  'mesh.call-cancelled': 'The request was interrupted before the host responded.',
   'mesh.caller-disconnected': 'The calling host disconnected.',
   'mesh.call-timed-out': 'The host did not respond within {timeoutMs} ms.',
   'mesh.host-timed-out':

@@ -1,5 +1,21 @@
 /** English templates for the messages of `agent/foundation/operations`. */
 export const operations = {
+  'operations.containers-late': 'Still waiting for {names}.',
+  'operations.containers-silent': 'The host of {names} does not respond.',
+  'operations.waiting-for-release-command': 'waiting for the release command to end',
+  'operations.waiting-for-run': 'waiting for the run of {app} to end',
+  'operations.waiting-for-steward': 'waiting for its steward {host} to go on',
+  'operations.waiting-for-auction': 'waiting for a host to take {step} in an auction',
+  'operations.waiting-for-step-on': 'waiting for "{step}" on {host}',
+  'operations.waiting-for-step': 'waiting for "{step}"',
+  'operations.silent-hosts': 'No response from {hosts}.',
+  'operations.ended-by-restore': 'The restore of the mesh has ended it.',
+  'operations.was-superseded': '{operation} was superseded',
+  'operations.already-superseded': 'Operation {id} has already been superseded.',
+  'operations.task-abandoned':
+    'The work was stopped, because its operation has ended or its steward has stopped asking for it.',
+  'operations.no-longer-needed': 'The work was stopped, because it is no longer needed.',
+  'operations.agent-stopping': 'The work was interrupted, because the agent is stopping.',
   'operations.not-found': 'Operation {id} does not exist.',
   'operations.locked': 'Operation {id} ({title}) is still running. Wait for it with `shoal op watch {id}`.',
   'operations.committed':

@@ -120,7 +120,7 @@ export const runtime = {
     'Cannot kill the container because Docker on {host} is not responding. Check the Docker service there.',
   'runtime.containers-unknown':
     'The containers of {host} are unknown because Docker is not responding. Check the Docker service there.',
-  'runtime.fetch-cancelled': 'The pull was cancelled because the container is being removed.',
+  'runtime.fetch-cancelled': 'The pull was stopped because the container is being removed.',
   'runtime.award-mismatch': 'The award does not match an open reservation.',
   'runtime.queue-full': 'Too many requests are waiting. Try again later.',
   'runtime.check-no-address': 'the container has no network address',

@@ -5,6 +5,7 @@ import type { StepVerb } from '../schemas/foundation/step-verb.ts';
  * works on: `create-volume data` has the title "Create volume data".
  */
 export const steps = {
+  'steps.wait-for-hosts': 'Wait until the move to {name} can begin again',
   'steps.back-up-catalog': 'Back up the catalog, the host paths and the images',
   'steps.back-up-stack': 'Back up the volumes and the definition',
   'steps.back-up-stacks': 'Back up the volumes',

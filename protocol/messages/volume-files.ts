@@ -12,7 +12,7 @@ export const volumeFiles = {
     'The temporary copy of the volume was deleted, because the disk was about to become full. Free up space on its host.',
   'volume-files.bad-archive': 'The archive is damaged or unsafe: {reason}',
   'volume-files.failed': 'Cannot read or write the files of the volume: {reason}',
-  'volume-files.cancelled': 'Copying the volume was cancelled.',
+  'volume-files.cancelled': 'Copying the volume was interrupted.',
   'volume-files.bad-ticket': 'The target host sent an invalid response. Check that both hosts run the same version.',
   'volume-files.listen-failed':
     'Cannot listen for the volume transfer ({reason}). Set SHOAL_VOLUMES_LISTEN to a free port.',

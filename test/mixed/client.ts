@@ -108,6 +108,7 @@ export class Client {
     };
     const isWrite = method !== 'GET';
     const checkRole = isWrite && this.user !== 'admin' ? await watchRole(this.#run, this, name, untyped) : undefined;
+    if (isWrite) this.#run.waits.note(name, untyped.params);
     const sentAtMs = world.nowMs();
     const noteResult = isWrite ? intent.note(name, untyped, extras) : undefined;
     const noteReply = rights.given.note(name, untyped, this.#approvals);

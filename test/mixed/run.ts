@@ -2,6 +2,7 @@ import type { ApiRequest, ApiResponse, CallRoute } from '../../protocol/api-clie
 import { Ledger } from './checks/ledger.ts';
 import { OperationWatch } from './checks/operations.ts';
 import { RightsWatch } from './checks/rights.ts';
+import { WaitWatch } from './checks/waits.ts';
 import { Client, isAccepted } from './client.ts';
 import { Dice } from './dice.ts';
 import type { Kinds } from './intent/carry-over.ts';
@@ -34,6 +35,7 @@ export class Run {
   readonly permits = new Permits();
   readonly ledger = new Ledger(this);
   readonly operations = new OperationWatch(this);
+  readonly waits = new WaitWatch(this);
   readonly rights = new RightsWatch(this);
   readonly intent = new IntentWatch(this);
   readonly tokens = new Map<UserName, string>();

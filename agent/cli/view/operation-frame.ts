@@ -1,9 +1,10 @@
-import type { StepRow } from '../../../protocol/foundation/step-rows.ts';
+import type { Hold, StepRow } from '../../../protocol/foundation/step-rows.ts';
 import { holdOf, mostUrgent, stepRows, urgentFirst } from '../../../protocol/foundation/step-rows.ts';
-import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import { isMoveOperation, type Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Step } from '../../../protocol/schemas/foundation/operation-step.ts';
+import { formatDuration } from '../../../protocol/units.ts';
 import { formatAge, printableLine } from './format.ts';
-import { amountOf, hostsOf, noteLines, stepText, titleOfStep, wordOf } from './operation-text.ts';
+import { amountOf, hostsOf, noteLines, stepText, subjectText, titleOfStep, wordOf } from './operation-text.ts';
 import type { Paint, Tone } from './paint.ts';
 import { bar } from './progress.ts';
 
@@ -24,6 +25,7 @@ const LOOKS: Readonly<Record<Step['state'], readonly [tone: Tone, unicode: strin
   skipped: ['dim', '–', '-'],
   failed: ['bad', '✗', 'x'],
   cancelled: ['dim', '–', '-'],
+  interrupted: ['dim', '–', '-'],
 };
 
 /** Returns a title such as `deploy shop/web v3, 5 replicas in default`. */
@@ -73,12 +75,12 @@ function progressOf(row: StepRow, { isUnicode }: FrameContext): string {
 
 /** @param inner the rows from its first inner one on, if that is shown. Otherwise the row itself says what its child is doing. */
 function remarksOf(row: StepRow, inner: readonly StepRow[] | undefined, { nowMs, height }: FrameContext): string[] {
-  const { child, state, since, attempt, detail, operationIds = [] } = row;
+  const { child, state, attempt, detail, operationIds = [] } = row;
   const hold = child && holdOf(child, inner ?? []);
   const busy = inner || hold ? undefined : child?.steps.findLast((step) => step.state === 'running');
   return [
     attempt && `attempt ${attempt}`,
-    detail && (state === 'waiting' ? holdText({ detail, ...(since && { since }) }, nowMs) : printableLine(detail)),
+    detail && (state === 'waiting' ? holdText({ ...row, detail }, nowMs) : printableLine(detail)),
     hold && holdText(hold, nowMs),
     busy && stepText(busy),
     // `op show` has no limit on its lines, and names the children so that users can look at them.
@@ -86,12 +88,18 @@ function remarksOf(row: StepRow, inner: readonly StepRow[] | undefined, { nowMs,
   ].flatMap((remark) => remark || []);
 }
 
-/** Says for what something waits, and for how long it has. */
-export const holdText = ({ detail, since }: { readonly detail: string; readonly since?: string }, nowMs: number) =>
-  printableLine(detail) + (since === undefined ? '' : ` (for ${formatAge(since, nowMs)})`);
+/** Says for what something waits, for how long it has, and how long it may go on. */
+export function holdText(hold: Hold, nowMs: number): string {
+  const { since, until } = hold;
+  const leftMs = Date.parse(until ?? '') - nowMs;
+  const times = [since && `for ${formatAge(since, nowMs)}`, leftMs > 0 && `at most ${formatDuration(leftMs)} more`];
+  return subjectText(hold) + (times.some(Boolean) ? ` (${times.filter(Boolean).join(', ')})` : '');
+}
 
-function summary({ steps }: Operation): string {
-  const own = steps.filter(({ depth }) => depth === 0);
+/** Counts the same steps as `done` and `total`, which leave out undo steps, and the volumes and images of a drain. */
+function summary(operation: Operation): string {
+  const isCounted = ({ phase, isUndo }: Step) => (isMoveOperation(operation) ? phase !== undefined : !isUndo);
+  const own = operation.steps.filter((step) => step.depth === 0 && isCounted(step));
   const sorted = own.sort((a, b) => urgentFirst.indexOf(a.state) - urgentFirst.indexOf(b.state));
   const parts = [...Map.groupBy(sorted, wordOf)].map(([word, { length }]) => `${length} ${word}`);
   return parts.length < 2 ? '' : `: ${parts.join(', ')}`;

@@ -1,9 +1,8 @@
 import { holdOf, stepRows } from '../../../protocol/foundation/step-rows.ts';
 import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Step } from '../../../protocol/schemas/foundation/operation-step.ts';
-import { printableLine } from './format.ts';
 import { operationTitle } from './operation-frame.ts';
-import { hostsOf, noteLines, stepText, wordOf } from './operation-text.ts';
+import { hostsOf, noteLines, stepText, subjectText, wordOf } from './operation-text.ts';
 import { quarter } from './progress.ts';
 
 /** Converts an operation's updates to plain lines, one per change, for pipes and CI logs. */
@@ -28,10 +27,10 @@ export class OperationLines {
 /** Returns the line of each step and note. A line is printed again when its `state` changes. */
 function linesOf(operation: Operation): { readonly of: string; readonly state: string; readonly text: string }[] {
   const rows = stepRows(operation);
-  const notes = noteLines(operation, rows, ({ detail }) => printableLine(detail));
+  const notes = noteLines(operation, rows, subjectText);
   const steps = rows.filter(hasLine).map((row) => {
     const hold = row.child && holdOf(row.child, rows);
-    const step = hold ? { ...row, state: 'waiting' as const, detail: hold.detail } : row;
+    const step = hold ? { ...row, state: 'waiting' as const, detail: subjectText(hold) } : row;
     return { of: row.key, state: stateKey(step), text: stepText(step) };
   });
   return [...notes.map((text, index) => ({ of: `note ${index}`, state: text, text })), ...steps];

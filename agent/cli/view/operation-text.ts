@@ -1,4 +1,4 @@
-import type { StepRow } from '../../../protocol/foundation/step-rows.ts';
+import type { Hold, StepRow } from '../../../protocol/foundation/step-rows.ts';
 import { holdOf } from '../../../protocol/foundation/step-rows.ts';
 import type { AppOperation, Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Step } from '../../../protocol/schemas/foundation/operation-step.ts';
@@ -34,14 +34,18 @@ export function stepText(step: Step): string {
   return detail === '' || step.phase === 'failed' ? text : `${text}: ${detail}`;
 }
 
+/** Says for what something waits. A host that does not respond is a known cause, so it comes first. */
+export const subjectText = ({ detail, silentHosts }: Hold): string =>
+  printableLine(silentHosts ? `no response from ${silentHosts.join(', ')}; ${detail}` : detail);
+
 /** Returns what the shown steps do not say: the state of a rollout, or what holds the operation up. */
 export function noteLines(
   operation: Operation,
   shown: readonly StepRow[],
   format: (hold: NonNullable<ReturnType<typeof holdOf>>) => string,
 ): string[] {
-  if ('rollout' in operation) return rolloutLines(operation);
   const hold = holdOf(operation, shown);
+  if ('rollout' in operation) return [...rolloutLines(operation), ...(hold?.until === undefined ? [] : [format(hold)])];
   const isOfChild = shown.some(({ child }) => child !== undefined && child.waiting?.detail === hold?.detail);
   return hold === undefined || isOfChild ? [] : [format(hold)];
 }

@@ -11,7 +11,7 @@ import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import type { Op } from '../../foundation/operations/op.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import type { StepOptions } from '../../foundation/operations/steps.ts';
-import { failureOf, NO_TIMEOUT, STOPS_APPS } from '../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT, STOPS_APPS, USUAL_TIMEOUT } from '../../foundation/operations/steps.ts';
 import {
   type CopyRef,
   copiesOf,
@@ -158,7 +158,7 @@ export class DataReplacer {
     this.#deleteVolumeAfterFailure();
     this.#replicateAfterFailure();
     this.#startAgainAfterFailure();
-    this.#oldCopyId = await op.step('confirm-switch', (step) => this.#stopServer(step), NO_TIMEOUT);
+    this.#oldCopyId = await op.step('confirm-switch', (step) => this.#stopServer(step), LONG_TIMEOUT);
     await op.step('switch-data', (step) => this.#useNewData(step));
     await op.step(`start ${op.input.database}`, (step) => this.#startOnNewData(step));
   }
@@ -211,11 +211,12 @@ export class DataReplacer {
     await step.wait(
       msg('stopped-stacks.waiting-for-stop', { apps: [name] }),
       () => !view.containersOf(stack, name).some(mayRun),
+      USUAL_TIMEOUT,
     );
     await step.wait(
       msg('databases.waiting-for-volume', { volume }),
       () => !runningOperationOf(records, { stack, name: volume }),
-      NO_TIMEOUT,
+      LONG_TIMEOUT,
     );
     await volumeHost.confirmSwitch(step, stack, [volume]);
     return currentCopy(records, stack, volume)?.id;

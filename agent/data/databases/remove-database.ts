@@ -2,6 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
+import { USUAL_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { haSecretOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { databaseRecords, stewardKeyOf } from '../../storage/volumes/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
@@ -36,7 +37,7 @@ export const removeDatabase = (deps: DatabasesDeps): OperationKind =>
         });
         await step.run({ kind: 'app.delete', stack, app: name });
         const what = msg('databases.waiting-for-deletion', { database: `${stack}/${name}` });
-        await step.wait(what, () => readApp(records, stack, name)?.state !== 'deleting');
+        await step.wait(what, () => readApp(records, stack, name)?.state !== 'deleting', USUAL_TIMEOUT);
       });
       if (volumes === undefined) return;
       for (const volume of volumes)

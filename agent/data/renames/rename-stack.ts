@@ -7,7 +7,7 @@ import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, USUAL_TIMEOUT } from '../../foundation/operations/steps.ts';
 import type { StacksDeps } from '../../stacks/deploys/deps.ts';
 import { startStack, stopStack } from '../../stacks/deploys/stop-stack.ts';
 import { hasLocalData, replicaMounts } from '../../storage/volumes/core/mounts.ts';
@@ -49,7 +49,11 @@ export const defineRename = (deps: StacksDeps) =>
       });
       await op.step('stop-stack', async (step) => {
         await stopStack(deps, step, stack);
-        await step.wait(msg('renames.waiting'), () => busyOperationOf(deps.records, stack) === undefined);
+        await step.wait(
+          msg('renames.waiting'),
+          () => busyOperationOf(deps.records, stack) === undefined,
+          USUAL_TIMEOUT,
+        );
       });
       await op.commit();
       const failure = await failureOf(

@@ -11,7 +11,7 @@ import { defineHostTask } from '../../foundation/operations/host-tasks.ts';
 import type { Op } from '../../foundation/operations/op.ts';
 import { defineOperation, type OperationKind } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { stackOperationType } from '../../stacks/deploys/core/operation-types.ts';
 import { deployStepsOf, performDeploy, stackSequence } from '../../stacks/deploys/deploy-stack.ts';
 import { adoptedProjectRecords } from '../../stacks/deploys/records.ts';
@@ -88,7 +88,7 @@ export function defineAdoptionOperations(
     ],
     async run(op) {
       let stoppedAtMs = 0;
-      op.undo('start-old-containers', startOld(op), NO_TIMEOUT);
+      op.undo('start-old-containers', startOld(op), LONG_TIMEOUT);
       await performDeploy(deps, op, async ({ document }) => {
         // Docker has the layers, but not yet under the names of the mesh's registry.
         const images = document.apps
@@ -141,7 +141,7 @@ export function defineAdoptionOperations(
         }),
       );
       await removeStack(op, 'delete-apps');
-      await op.step('start-old-containers', startOld(op), NO_TIMEOUT);
+      await op.step('start-old-containers', startOld(op), LONG_TIMEOUT);
       await removeStack(op, 'delete-stack');
     },
   });

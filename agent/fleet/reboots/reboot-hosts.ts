@@ -160,7 +160,7 @@ class HostTurn {
     const { view, clock } = this.#deps;
     const work = async (step: StepScope) => {
       const startMs = clock.monotonicMs();
-      let what: Message | undefined;
+      let what: Message = msg('operations.waiting-for-host', { host: this.#host.name });
       const find = async () => {
         // A cancellation does not wait for a host that may never return.
         if (this.#isDown) this.#op.signal.throwIfAborted();

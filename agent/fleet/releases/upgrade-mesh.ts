@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../protocol/errors.ts';
+import { isTemporary, ShoalError } from '../../../protocol/errors.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
 import type { UpgradedHost } from '../../../protocol/schemas/fleet/release.ts';
@@ -9,11 +9,10 @@ import type { EventsServices } from '../../foundation/events/index.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { restartRecords } from '../../foundation/hosts/records.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
-import { isTransient } from '../../foundation/operations/journal.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT, USUAL_TIMEOUT } from '../../foundation/operations/steps.ts';
 import type { ReleasesApi } from './api.ts';
 import { meshUpgrade, STEWARD_KEY } from './core/decisions.ts';
 import { downloadTask, switchTask } from './host-upgrader.ts';
@@ -88,9 +87,9 @@ async function upgradeOrPause(deps: UpgradeMeshDeps, step: StepScope, member: Up
   if (failure === undefined) return;
   if (!view.isMember(member.id)) return leaveAlone(step, 'removed');
   step.signal.throwIfAborted();
-  if (isTransient(failure) && view.conditions().isolated) {
+  if (isTemporary(failure) && view.conditions().isolated) {
     // The side that lost contact with most hosts must not pause the work of the other side.
-    await step.wait(msg('operations.waiting-for-majority'), () => !view.conditions().isolated, NO_TIMEOUT);
+    await step.wait(msg('operations.waiting-for-majority'), () => !view.conditions().isolated, LONG_TIMEOUT);
   } else {
     const message = msg('releases.host-failed', { host: member.name, reason: reasonOf(failure) });
     const { id, paused } = step.record;
@@ -111,11 +110,15 @@ async function upgradeMember({ view, clock }: UpgradeMeshDeps, turn: StepScope, 
   const download = async (step: StepScope): Promise<boolean> => {
     await step.pause();
     const dueMs = clock.monotonicMs() + OFFLINE_MS;
-    await step.wait(msg('operations.waiting-for-host', { host: name }), () => {
-      if (view.aliveIds().includes(id)) return true;
-      if (view.isMember(id) && clock.monotonicMs() < dueMs) return false;
-      throw new ShoalError('host-unreachable', msg('releases.unreachable'));
-    });
+    await step.wait(
+      msg('operations.waiting-for-host', { host: name }),
+      () => {
+        if (view.aliveIds().includes(id)) return true;
+        if (view.isMember(id) && clock.monotonicMs() < dueMs) return false;
+        throw new ShoalError('host-unreachable', msg('releases.unreachable'));
+      },
+      USUAL_TIMEOUT,
+    );
     const isStaged = await step.onHost(id, downloadTask, { attempt });
     // After a pause the host is asked again, so that no restart is announced for one that has failed meanwhile.
     return step.record.paused === undefined ? isStaged : download(step);
@@ -149,7 +152,13 @@ async function watchWorker(
   const isPaused = () => step.record.paused !== undefined;
   const isOver = () => isPaused() || !view.isHost(id) || workerUpgrades.isUpgraded(id);
   // A detail for each of many workers might not fit into the record, so an event has the reason.
-  const failure = await failureOf(step.wait(() => undefined, isOver, { timeoutMs: WORKERS_MS, intervalMs: POLL_MS }));
+  const failure = await failureOf(
+    step.wait(msg('operations.waiting-for-host', { host: view.nameOf(id) }), isOver, {
+      timeoutMs: WORKERS_MS,
+      isWork: true,
+      intervalMs: POLL_MS,
+    }),
+  );
   step.signal.throwIfAborted();
   if (!view.isHost(id)) return leaveAlone(step, 'removed');
   if (failure === undefined) return isPaused() ? watchWorker(deps, workerUpgrades, step, worker) : undefined;

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
+import { type ErrorCode, isAborted, isOutageOf, isUnanswered, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -17,11 +17,6 @@ import type { Steward } from './steward.ts';
 const STEWARD_BUDGET_MS = 12_000;
 const RELAYS_MAX = 2;
 const RETRY_PAUSE_MS = 250;
-/**
- * Errors that occur while the steward, or the only member that could store the second copy, is failing or starting.
- * They clear within seconds, once that member is ready or has been declared dead.
- */
-const retryableCodes: readonly ErrorCode[] = ['host-unreachable', 'timeout', 'not-ready', 'not-replicated'];
 
 // The response carries the written records, which are about as large as the request.
 const bodies = { request: CommandRequest, response: CommandOutcome, transfers: 2 };
@@ -127,8 +122,9 @@ export class CommandService {
         return outcome;
       } catch (error) {
         if (!(error instanceof ShoalError)) throw error;
-        const canRetry = retryableCodes.includes(error.code);
-        if (!canRetry && error.code !== 'cancelled') throw error;
+        // It ends within seconds, once the failing or starting member is ready or has been declared dead.
+        const canRetry = isOutageOf('host', error);
+        if (!canRetry && !isAborted(error)) throw error;
         // Only `not-ready` proves that an attempt stored nothing. Otherwise, just the response may have been lost.
         isInDoubt ||= error.code !== 'not-ready';
         if (!canRetry || signal.aborted || clock.monotonicMs() > deadlineMs)
@@ -146,7 +142,7 @@ export class CommandService {
     try {
       return { outcome: await this.#direct(request, signal), isRelayed: false };
     } catch (error) {
-      const isUnreachable = error instanceof ShoalError && ['host-unreachable', 'timeout'].includes(error.code);
+      const isUnreachable = isUnanswered(error);
       const outcome = isUnreachable ? await this.#relay(request, signal) : undefined;
       if (outcome === undefined) throw error;
       return { outcome, isRelayed: true };
@@ -169,7 +165,7 @@ export class CommandService {
       try {
         return await this.#call(other, relayCall, request, signal);
       } catch (error) {
-        const isFinal = error instanceof ShoalError && !retryableCodes.includes(error.code);
+        const isFinal = error instanceof ShoalError && !isOutageOf('host', error);
         if (isFinal || signal.aborted) throw error;
       }
     }

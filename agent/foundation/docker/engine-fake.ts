@@ -657,7 +657,7 @@ export class FakeEngine implements Engine {
   async #call<T>(name: string, tookMs: number, signal: AbortSignal, act: () => T): Promise<T> {
     this.calls.set(name, (this.calls.get(name) ?? 0) + 1);
     if (tookMs > 0) await this.#wait(tookMs, signal);
-    if (signal.aborted) throw new ShoalError('cancelled', msg('docker.call-cancelled'));
+    if (signal.aborted) throw new ShoalError('interrupted', msg('docker.call-cancelled'));
     if (this.#state === 'frozen') {
       await this.#wait(CALL_DEADLINE_MS, signal);
       throw new ShoalError('timeout', msg('docker.timeout', { seconds: CALL_DEADLINE_MS / 1_000 }));
@@ -670,7 +670,7 @@ export class FakeEngine implements Engine {
     return new Promise((resolve, reject) => {
       const abort = () => {
         cancel();
-        reject(new ShoalError('cancelled', msg('docker.call-cancelled')));
+        reject(new ShoalError('interrupted', msg('docker.call-cancelled')));
       };
       const cancel = this.#clock.after(ms, () => {
         signal.removeEventListener('abort', abort);

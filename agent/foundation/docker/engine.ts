@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream';
 import type { ShoalError } from '../../../protocol/errors.ts';
+import { isOutageOf } from '../../../protocol/errors.ts';
 import type { PluginState } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import type { ContainerOptions } from '../../../protocol/workloads/container-options.ts';
 import type { Priority } from '../../../protocol/workloads/priority.ts';
@@ -440,4 +441,4 @@ const DOCKER_ARCHS: Partial<Record<NodeJS.Architecture, string>> = { x64: 'amd64
 export const dockerArch = (arch: NodeJS.Architecture): string => DOCKER_ARCHS[arch] ?? arch;
 
 /** Checks whether a call got no response, so that its outcome is unknown. */
-export const isLost = (error: ShoalError): boolean => error.code === 'engine-unavailable' || error.code === 'timeout';
+export const isLost = (error: ShoalError): boolean => isOutageOf('docker', error);

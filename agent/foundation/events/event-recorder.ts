@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../protocol/errors.ts';
+import { isOutageOf, ShoalError } from '../../../protocol/errors.ts';
 import { type HostId, newId } from '../../../protocol/ids.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Event } from '../../../protocol/schemas/foundation/event.ts';
@@ -14,7 +14,6 @@ const FLUSH_MS = 500;
 const RETRY_MS = 5_000;
 /** How many events a worker keeps in memory until an uplink accepts them. */
 const HELD_MAX = 100;
-const UPLINK_ERRORS: ReadonlySet<string> = new Set(['host-unreachable', 'timeout', 'not-ready', 'rate-limited']);
 /** Rate limits, so that one host cannot flood the timeline and one app cannot use up its host's share. */
 const MAX_PER_MINUTE = 300;
 const MAX_PER_APP_AND_MINUTE = 60;
@@ -155,7 +154,7 @@ export class EventRecorder {
       if (refused !== undefined) log.warn({ error: refused, count: refused.count }, 'cannot store events');
       await catalog.commit(records);
     } catch (error) {
-      if (this.#isStopped || !(error instanceof ShoalError && UPLINK_ERRORS.has(error.code)))
+      if (this.#isStopped || !(isOutageOf('host', error) || isOutageOf('load', error)))
         return log.warn({ error, count: batch.length }, 'cannot store events');
       const all = [...held, ...this.#held.events, ...queue];
       const events = all.slice(-HELD_MAX);

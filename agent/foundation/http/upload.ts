@@ -61,7 +61,7 @@ export async function* uploadOf({ raw }: FastifyRequest, reply: FastifyReply): A
 /** Unlike `request.signal`, this signal does not abort when the request's body has been read. */
 export function untilClosed(reply: FastifyReply): AbortSignal {
   const closed = new AbortController();
-  const abort = () => closed.abort(new ShoalError('cancelled', msg('archives.disconnected')));
+  const abort = () => closed.abort(new ShoalError('interrupted', msg('archives.disconnected')));
   if (reply.raw.destroyed) abort();
   else reply.raw.once('close', abort);
   return closed.signal;

@@ -5,6 +5,7 @@ import { pause } from '../lib/pause.ts';
 import type { OperationsServices } from '../operations/index.ts';
 import type { OperationKind } from '../operations/operation-kind.ts';
 import { defineOperation } from '../operations/operation-kind.ts';
+import { USUAL_TIMEOUT } from '../operations/steps.ts';
 import { keyRotation } from './core/rotation.ts';
 import type { KeyRing } from './key-ring.ts';
 import type { KeyRotationDeps } from './key-rotation.ts';
@@ -28,7 +29,7 @@ export const rotateKey = ({ clock, events }: Deps, ring: KeyRing, rotation: KeyR
       await op.commit();
       await op.step('announce-key', async (step) => {
         const find = async () => (await ring.fetch(id)) && ring.all().find(({ record }) => record.id === id)?.record;
-        const record = await step.wait(msg('trust.waiting-for-key'), find, { intervalMs: POLL_MS });
+        const record = await step.wait(msg('trust.waiting-for-key'), find, { ...USUAL_TIMEOUT, intervalMs: POLL_MS });
         await step.write(() => [{ key: meshKeyRecords.key(id), value: record }]);
         events.record({ kind: 'key.rotated', message: msg('trust.key-rotated'), operation: op.record.id });
       });

@@ -22,7 +22,7 @@ export async function sendBytes(stream: Duplex, bytes: Bytes | readonly Uint8Arr
   const closed = new AbortController();
   stream.once('close', () => closed.abort());
   const send = async (type: number, body: Uint8Array) => {
-    if (stream.destroyed) throw new ShoalError('cancelled', msg('mesh.broken-off'));
+    if (stream.destroyed) throw new ShoalError('interrupted', msg('mesh.broken-off'));
     if (!stream.write(framed(Buffer.concat([Buffer.of(type), body])))) await once(stream, 'drain', closed);
   };
   let outcome = {};

@@ -42,6 +42,12 @@ const FAR_CALL_MS = 3_000;
 
 /** Returns the extra time that a call gets to send a large body: 250 ms per 128 KiB, which is 4 Mbit/s. */
 const transferMs = (body: Uint8Array): number => Math.floor(body.length / (128 * 1_024)) * 250;
+function isTimedOut(signal: AbortSignal | undefined): boolean {
+  const reason: unknown = signal?.reason;
+  return reason instanceof ShoalError
+    ? reason.code === 'timeout'
+    : reason instanceof Error && reason.name === 'TimeoutError';
+}
 const either = (own: AbortSignal, other: AbortSignal | undefined) => (other ? AbortSignal.any([own, other]) : own);
 
 /** Makes and serves all calls and streams between agents. It validates all that it receives, and passes what a worker sends through the gate. */
@@ -100,10 +106,14 @@ export class Calls {
     }
     const body = call.request.encode(request);
     timeoutMs += transfers * transferMs(body);
+    const startMs = clock.monotonicMs();
     try {
       return this.#decode(to, method, call.response, await transport.call(to, method, body, { timeoutMs, signal }));
     } catch (error) {
-      throw end.signal.reason ?? this.#explain(error, to, method, timeoutMs);
+      if (end.signal.aborted) throw end.signal.reason;
+      // The caller's own deadline has passed first.
+      if (isTimedOut(options.signal)) throw this.#timeout(to, method, clock.monotonicMs() - startMs);
+      throw this.#explain(error, to, method, timeoutMs);
     }
   }
 

@@ -234,7 +234,7 @@ class FakeTransport implements Transport {
   async call(to: HostId, method: string, body: Uint8Array, options: CallOptions): Promise<Uint8Array> {
     const { timeoutMs, signal } = options;
     if (body.length > limits.callBodyBytes) throw new ShoalError('too-large', msg('mesh.request-too-large'));
-    if (signal?.aborted) throw new ShoalError('cancelled', msg('mesh.call-cancelled'));
+    if (signal?.aborted) throw new ShoalError('interrupted', msg('mesh.call-cancelled'));
     if (!this.#connect(to)) throw unreachable();
     const peer = this.#connected.get(to);
     const ended = this.#ended.get(to)?.signal;
@@ -247,7 +247,7 @@ class FakeTransport implements Transport {
     const cancelTimer = this.#clock.after(timeoutMs, () =>
       fail(new ShoalError('timeout', msg('mesh.call-timed-out', { timeoutMs }))),
     );
-    const onAbort = () => fail(new ShoalError('cancelled', msg('mesh.call-cancelled')));
+    const onAbort = () => fail(new ShoalError('interrupted', msg('mesh.call-cancelled')));
     const onEnded = () => fail(unreachable());
     signal?.addEventListener('abort', onAbort);
     ended?.addEventListener('abort', onEnded);
@@ -268,7 +268,7 @@ class FakeTransport implements Transport {
   async openStream(to: HostId, method: string, header: Uint8Array, { signal }: CallOptions): Promise<Duplex> {
     if (header.length > limits.streamHeaderBytes)
       throw new ShoalError('too-large', msg('mesh.stream-header-too-large'));
-    if (signal?.aborted) throw new ShoalError('cancelled', msg('mesh.call-cancelled'));
+    if (signal?.aborted) throw new ShoalError('interrupted', msg('mesh.call-cancelled'));
     const peer = this.#connect(to) ? this.#connected.get(to) : undefined;
     const ended = this.#ended.get(to)?.signal;
     if (peer === undefined || ended === undefined) throw unreachable();
@@ -338,7 +338,7 @@ class FakeTransport implements Transport {
     if (handler === undefined) throw new ShoalError('invalid-request', msg('mesh.unknown-stream'));
     stream.once('close', this.#takeForWorker(from, 'stream'));
     const gone = new AbortController();
-    stream.once('close', () => gone.abort(new ShoalError('cancelled', msg('mesh.caller-disconnected'))));
+    stream.once('close', () => gone.abort(new ShoalError('interrupted', msg('mesh.caller-disconnected'))));
     try {
       (await handler(from, header, gone.signal))(stream);
     } catch (error) {

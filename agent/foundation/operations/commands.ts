@@ -12,6 +12,7 @@ const alreadyEndedCodes = {
   succeeded: 'apps.already-succeeded',
   failed: 'apps.already-failed',
   cancelled: 'apps.already-cancelled',
+  superseded: 'operations.already-superseded',
 } as const;
 
 /**

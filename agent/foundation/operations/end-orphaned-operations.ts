@@ -2,15 +2,13 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { readOperation, supersedeOperation } from './core/lifecycle.ts';
 import type { OperationsDeps } from './run-operations.ts';
-import { isOrphan, stewardKeyOfOperation } from './run-operations.ts';
+import { isAny, isOrphan, stewardKeyOfOperation } from './run-operations.ts';
 
 /** How long an operation must have been an orphan. The record that refers to it may still be on its way to this member. */
 const GRACE_MS = 60_000;
 
-const isAny = (_operation: OperationRecord): _operation is OperationRecord => true;
-
 /**
- * Cancels *orphans*: running operations that nothing will run, because their subject or one of their locks belongs to another one.
+ * Supersedes *orphans*: running operations that nothing will run, because their subject or one of their locks belongs to another one.
  * An operation and its subject are separate records, so after a partition each of them may come from another side.
  */
 export function endOrphanedOperations(deps: OperationsDeps): void {

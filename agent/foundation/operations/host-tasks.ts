@@ -1,11 +1,12 @@
 import Type from 'typebox';
-import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { isTemporary, messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { fromDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
 import { Bytes, OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { CodedMessage } from '../../../protocol/schemas/foundation/message.ts';
 import { STEP_DETAIL_MAX } from '../../../protocol/schemas/foundation/operation-step.ts';
+import { formatDuration } from '../../../protocol/units.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { isDown } from '../hosts/core/placed-container.ts';
@@ -17,7 +18,7 @@ import { pause } from '../lib/pause.ts';
 import type { CallDefinition, Method } from '../mesh/define-call.ts';
 import { defineCall } from '../mesh/define-call.ts';
 import { errorOf } from './core/lifecycle.ts';
-import { isTransient } from './journal.ts';
+import { TIMEOUT_MS } from './core/steps.ts';
 
 /** How long a host holds a request before it reports the progress. */
 const POLL_MS = 1_000;
@@ -97,6 +98,12 @@ export interface TaskContext {
   progress(progress: Progress): void;
 }
 
+/** A host does not respond about its task. `leftMs` is the time until the step gives up on it. */
+export interface Silence {
+  readonly what: Message;
+  readonly leftMs: number;
+}
+
 /** The step that waits for a task. */
 interface Follower extends Pick<TaskRequest<unknown>, 'operationId' | 'key'> {
   readonly title: Message;
@@ -106,7 +113,7 @@ interface Follower extends Pick<TaskRequest<unknown>, 'operationId' | 'key'> {
   readonly interrupted: AbortSignal;
   saveClaim(claim: string): Promise<void>;
   onProgress(progress: Progress): void;
-  onWait(what: Message | undefined): void;
+  onSilence(silence: Silence | undefined): void;
 }
 
 /** A task on this host. It is kept with its result until its operation ends. */
@@ -151,7 +158,7 @@ export class HostTasks {
         job = this.#start(task, request, (context) => handle(request.input, context));
       }
       job.askedAtMs = clock.monotonicMs();
-      if (request.isCancelled) job.abort.abort(cancelled());
+      if (request.isCancelled) job.abort.abort(abandoned());
       await pause(clock, POLL_MS, job.ended.signal);
       // The next agent process continues the task, or reports that it was interrupted.
       if (this.#stopped.signal.aborted) throw notReady();
@@ -166,7 +173,7 @@ export class HostTasks {
     input: Input,
     step: Follower,
   ): Promise<Result> {
-    const { calls, view, clock } = this.#deps;
+    const { calls, clock } = this.#deps;
     const { operationId, key, signal, interrupted } = step;
     let { claim } = step;
     let heardMs = clock.monotonicMs();
@@ -185,20 +192,16 @@ export class HostTasks {
       const askedMs = clock.monotonicMs();
       const response = await calls
         .call(hostId, task.call, request, { signal: interrupted })
-        .catch((error: unknown) => (isTransient(error) ? undefined : Promise.reject(error)));
-      const host = view.nameOf(hostId);
-      step.onWait(response ? undefined : msg('operations.waiting-for-host', { host }));
+        .catch((error: unknown) => (isTemporary(error) ? undefined : Promise.reject(error)));
       if (response === undefined) {
-        const status = view.host(hostId)?.status;
-        const hostLostMs = signal.aborted ? HOST_LOST_MS : (task.hostLostMs ?? HOST_LOST_MS);
-        const isLost = clock.monotonicMs() - heardMs >= hostLostMs && (!task.waitsForHost || signal.aborted);
-        if (status === undefined || (isDown(status) && isLost)) throw hostLostError(host, status);
+        this.#checkSilence(hostId, task, step, clock.monotonicMs() - heardMs);
         await pause(clock, POLL_MS, interrupted);
         continue;
       }
       heardMs = clock.monotonicMs();
+      step.onSilence(undefined);
       if (response.state === 'done') return response.result;
-      if (response.state === 'failed') throw errorOf({ code: response.code, ...toDetail(response.reason) });
+      if (response.state === 'failed') throw failureOfTask(response, signal);
       if (response.state === 'running') {
         step.onProgress(response.progress);
         // A worker might not hold the request.
@@ -212,9 +215,27 @@ export class HostTasks {
     }
   }
 
+  /** Shows that a host does not respond. @throws ShoalError host-unreachable or timeout once it has been silent for too long */
+  #checkSilence(hostId: HostId, task: TaskOptions, step: Follower, silentMs: number): void {
+    const { view } = this.#deps;
+    const host = view.nameOf(hostId);
+    const status = view.host(hostId)?.status;
+    const patienceMs = task.waitsForHost ? Number.POSITIVE_INFINITY : (task.hostLostMs ?? HOST_LOST_MS);
+    const leftMs = (step.signal.aborted ? HOST_LOST_MS : patienceMs) - silentMs;
+    const what = msg('operations.waiting-for-host', { host });
+    // A host that is alive may only be slow, so it gets more time than one that is down.
+    const aliveLeftMs = Math.max(leftMs, TIMEOUT_MS - silentMs);
+    const isLost = status === undefined || (isDown(status) && leftMs <= 0);
+    const isOver = isLost || aliveLeftMs <= 0;
+    step.onSilence(isOver ? undefined : { what, leftMs: aliveLeftMs });
+    if (isLost) throw hostLostError(host, status);
+    if (isOver)
+      throw new ShoalError('timeout', msg('operations.timed-out', { duration: formatDuration(silentMs), what }));
+  }
+
   /** Call it before any module stops, or the tasks that depend on that module would be reported as failed. */
   stop(): void {
-    this.#stopped.abort(cancelled());
+    this.#stopped.abort(new ShoalError('interrupted', msg('operations.agent-stopping')));
   }
 
   #start(
@@ -241,7 +262,7 @@ export class HostTasks {
     const run = async () => {
       try {
         // A steward may be behind, or a request may arrive after its cancellation.
-        if (isCancelled || !isWanted()) throw cancelled();
+        if (isCancelled || !isWanted()) throw abandoned();
         job.state = { state: 'done', result: await handle({ operationId, signal, progress }) };
       } catch (thrown) {
         const error: unknown = signal.reason ?? thrown;
@@ -256,7 +277,7 @@ export class HostTasks {
     };
     const keep = async () => {
       while (isWanted() && (await pause(clock, POLL_MS, this.#stopped.signal)));
-      abort.abort(cancelled());
+      abort.abort(abandoned());
       // The lease has expired. A steward that returns with its claim must not start the task again.
       if (isOnce && catalog.get(operationRecords.key(operationId)) === undefined) this.#claim = undefined;
     };
@@ -266,7 +287,11 @@ export class HostTasks {
   }
 }
 
-const cancelled = (): ShoalError => new ShoalError('cancelled', msg('apps.cancelled'));
+/** Only the steward knows why it has stopped a task, so its step reports the reason. */
+const abandoned = (): ShoalError => new ShoalError('interrupted', msg('operations.task-abandoned'));
+function failureOfTask({ code, reason }: { code: string; reason: Message }, signal: AbortSignal): unknown {
+  return code === 'interrupted' && signal.aborted ? signal.reason : errorOf({ code, ...toDetail(reason) });
+}
 const notReady = (): ShoalError => new ShoalError('not-ready', msg('catalog.not-synced'));
 
 /** A longer message would make the whole response invalid. */

@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../protocol/errors.ts';
+import { isTemporary, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
@@ -11,7 +11,7 @@ import { backoffMs } from '../lib/core/backoff.ts';
 import { pause } from '../lib/pause.ts';
 import { ignore } from '../mesh/byte-streams.ts';
 import type { MeshServices } from '../mesh/index.ts';
-import { operationWrite, transientCodes } from './core/lifecycle.ts';
+import { operationWrite } from './core/lifecycle.ts';
 import { fitSteps, sizeBytesOf } from './core/steps.ts';
 
 /** How long the end of a step waits for the start of the next one, so that one write stores both. */
@@ -19,9 +19,6 @@ const STATE_DELAY_MS = 20;
 const PROGRESS_DELAY_MS = 1_000;
 /** Every member receives each write, so a large record waits longer. The start of a step never waits. */
 const WRITTEN_BYTES_PER_MS = 100;
-
-export const isTransient = (error: unknown): boolean =>
-  error instanceof ShoalError && transientCodes.includes(error.code);
 
 /** Stops this member's run of an operation without a result. It is no ShoalError, so that no step takes it for a failure. */
 class Interrupted extends Error {}
@@ -175,7 +172,7 @@ export class Journal implements Disposable {
         return;
       } catch (error) {
         this.#unsaved = 'state';
-        if (!isTransient(error)) throw error;
+        if (!isTemporary(error)) throw error;
       }
       await pause(this.#deps.clock, backoffMs(attempt, 250, 5_000), this.signal);
       this.signal.throwIfAborted();

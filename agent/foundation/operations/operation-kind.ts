@@ -27,6 +27,8 @@ export interface OperationKind<R extends OperationRecord = OperationRecord> {
   retry?(record: R, context: CommandContext): Command | Promise<Command>;
   /** Returns false if `retry` would only say what to do instead, so that clients do not offer it. */
   canRetry?(record: R): boolean;
+  /** Returns when the operation of a controller stops waiting at the latest, in milliseconds since the epoch. */
+  deadlineMsOf?(record: R): number;
   /** Adds live progress to the record of a controller's operation. Lists do not need the steps of one that has ended. */
   present?(record: R, hasSteps: boolean): Operation;
   readonly sequence?: Sequence<object> & { readonly input: Type.TSchema };

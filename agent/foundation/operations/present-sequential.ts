@@ -23,7 +23,8 @@ function waitingOf(deps: OperationsDeps, record: SequentialRecord): SequentialOp
   if (rival !== undefined)
     return { ...toDetail(msg('operations.waiting-for-operation', { id: rival.id })), since: record.createdAt };
   const step = record.steps.find(({ state }) => state === 'waiting');
-  return step && { ...copyDetail({ detail: '', ...step }), since: step.since };
+  const end = record.paused ? { isForUser: true } : step?.until && { until: step.until };
+  return step && { ...copyDetail({ detail: '', ...step }), since: step.since, ...end };
 }
 
 /** Returns a sequential operation as the API shows it: without the results of its steps, and without secrets. */

@@ -15,13 +15,15 @@ import { operationRecords } from '../catalog/records.ts';
 import type { EventsServices } from '../events/index.ts';
 import { isDown } from '../hosts/core/placed-container.ts';
 import type { HostsServices } from '../hosts/index.ts';
+import type { HostView } from '../hosts/mesh-view.ts';
 import type { Log } from '../lib/log.ts';
 import { validatorOf } from '../lib/validator-of.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import { recordEnds } from './change-operation.ts';
 import { operationWrite, readOperation } from './core/lifecycle.ts';
-import { rivalOf } from './core/locks.ts';
+import { rivalOf, stackOf } from './core/locks.ts';
 import { mayRun } from './core/may-run.ts';
+import { isActive } from './core/steps.ts';
 import { Journal } from './journal.ts';
 import { Op } from './op.ts';
 import type { OperationKind } from './operation-kind.ts';
@@ -63,6 +65,24 @@ export function stewardKeyOfOperation({ records, kindOf }: OperationsDeps, id: s
 /** Checks whether an operation's subject, or one of its locks, belongs to another operation. */
 export const isOrphan = ({ records, kindOf }: OperationsDeps, record: OperationRecord): boolean =>
   rivalOf(records, record, kindOf) !== undefined || kindOf(record)?.isReferenced?.(records, record) === false;
+
+export const isAny = (_operation: OperationRecord): _operation is OperationRecord => true;
+
+function awaitsUser({ kindOf }: OperationsDeps, record: OperationRecord): boolean {
+  if (isSequential(record)) return record.paused !== undefined;
+  return kindOf(record)?.present?.(record, false).waiting?.isForUser === true;
+}
+
+/** Names the hosts that are down, and that an operation works on or that have containers of its app or stack. */
+export function silentHostsOf({ view }: OperationsDeps, record: OperationRecord): string[] {
+  const stack = stackOf(record);
+  const steps = isSequential(record) ? record.steps.filter(isActive) : [];
+  const isInvolved = ({ hostId, record: reported }: HostView) =>
+    ('hostId' in record && record.hostId === hostId) ||
+    steps.some((step) => step.hostId === hostId) ||
+    reported?.containers.some((each) => each.stack === stack && (!('app' in record) || each.app === record.app));
+  return view.hosts().flatMap((host) => (isDown(host.status) && isInvolved(host) ? host.name : []));
+}
 
 /** A user who leaves must not strand an operation halfway. */
 function defaultActor(view: CatalogView, { actor: id, actorRole, stack }: SequentialRecord): Actor {
@@ -118,6 +138,7 @@ export function runOperations(deps: OperationsDeps): void {
 async function execute(deps: OperationsDeps, journal: Journal, sequence: NonNullable<OperationKind['sequence']>) {
   const { records, view, hostId, log, events } = deps;
   const { id, input, stack, approvedNeeds, keptVersion } = journal.record;
+  const isRelated = (other: OperationRecord) => other.id === id || stackOf(other) === stack;
   const context: RunContext = {
     ...deps,
     journal,
@@ -126,6 +147,8 @@ async function execute(deps: OperationsDeps, journal: Journal, sequence: NonNull
       ...(approvedNeeds && { approvedNeeds }),
       ...(stack && keptVersion && { keptVersion: { stack, app: keptVersion.app, number: keptVersion.number } }),
     }),
+    awaitsUser: () => deps.runningOperations.list(isAny).some((each) => isRelated(each) && awaitsUser(deps, each)),
+    silentHosts: () => silentHostsOf(deps, journal.record),
     explain(error) {
       if (error instanceof ShoalError) return error;
       log.error({ error, operation: id }, 'an operation failed unexpectedly');

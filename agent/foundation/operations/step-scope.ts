@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { ErrorCode } from '../../../protocol/errors.ts';
-import { ShoalError } from '../../../protocol/errors.ts';
+import { isTemporary, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { fromDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
@@ -9,25 +9,31 @@ import type { StepName, StepRecord } from '../../../protocol/schemas/foundation/
 import { formatDuration } from '../../../protocol/units.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { Write } from '../catalog/core/verdict.ts';
+import { timestamp } from '../catalog/core/verdict.ts';
 import { backoffMs } from '../lib/core/backoff.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { pause } from '../lib/pause.ts';
 import { errorOf, readOperation } from './core/lifecycle.ts';
 import type { StepChange } from './core/steps.ts';
-import { childrenChange, detailChange, findStep, isActive, stepTitle, withStep } from './core/steps.ts';
-import type { HostTask, Progress } from './host-tasks.ts';
-import { isTransient } from './journal.ts';
+import { childrenChange, detailChange, findStep, isActive, stepTitle, TIMEOUT_MS, withStep } from './core/steps.ts';
+import type { HostTask, Progress, Silence } from './host-tasks.ts';
 import type { Place, RunContext, StepOptions } from './steps.ts';
-import { NO_TIMEOUT, StepRunner, TIMEOUT_MS } from './steps.ts';
+import { LONG_TIMEOUT, StepRunner, USUAL_TIMEOUT } from './steps.ts';
 
+/** Work that a step waits for stores its deadline only after this time, so that short work costs no write. */
+const SHORT_WORK_MS = 20_000;
 const POLL_MS = { first: 50, max: 1_000 };
 /** A command's steward may not have learned yet what the previous step has done. */
 const SEND_TRIES = 5;
 const lagCodes: readonly ErrorCode[] = ['conflict', 'in-progress', 'not-found'];
 
 interface WaitOptions {
-  /** Default: 15 minutes. See also `NO_TIMEOUT`. */
-  readonly timeoutMs?: number;
+  /** See `USUAL_TIMEOUT` and `LONG_TIMEOUT`. It must be finite. */
+  readonly timeoutMs: number;
+  /** Set it if waiting is the step's work, as for a job that it has started. The step then stays `running`. */
+  readonly isWork?: boolean;
+  /** Is asked at the deadline, and starts the time again by returning true. */
+  isProgressing?(): boolean;
   /** Set it if the check is expensive. By default it runs on every change of an operation, and at least once a second. */
   readonly intervalMs?: number;
 }
@@ -61,6 +67,8 @@ export class StepScope extends Steps implements Disposable {
   readonly #timeout: AbortController;
   readonly #timeoutMs: number;
   readonly #sent = new Map<string, Command>();
+  /** The hosts that do not respond about their tasks, and when the step gives up on each. */
+  readonly #silences = new Map<HostId, { readonly what: Message; readonly until: string }>();
   #cancelTimer: (() => void) | undefined;
   /** The number of waits and inner steps under way. */
   #untimed = 0;
@@ -100,17 +108,20 @@ export class StepScope extends Steps implements Disposable {
   }
 
   /**
-   * Waits until `find` returns something other than undefined or false. Meanwhile the step shows `what`, and since when.
+   * Waits until `find` returns something other than undefined or false. Meanwhile the step shows `what`, since when, and until when.
    *
-   * @throws ShoalError timeout, or what `find` throws
+   * @throws ShoalError timeout, which names `what` and the hosts that do not respond, or what `find` throws
    */
   async wait<T>(
-    what: Message | (() => Message | undefined),
+    what: Message | (() => Message),
     find: () => T | undefined | false | Promise<T | undefined | false>,
-    { timeoutMs = TIMEOUT_MS, intervalMs }: WaitOptions = {},
+    options: WaitOptions,
   ): Promise<T> {
     const { journal, clock } = this.context;
-    const startMs = clock.monotonicMs();
+    const { timeoutMs, intervalMs, isWork = false } = options;
+    if (!Number.isFinite(timeoutMs)) throw new Error('a wait needs a deadline');
+    let startMs = clock.monotonicMs();
+    let until = this.#timeIn(timeoutMs);
     return this.untimed(async () => {
       for (;;) {
         this.signal.throwIfAborted();
@@ -119,13 +130,15 @@ export class StepScope extends Steps implements Disposable {
           this.#showWait(undefined);
           return found;
         }
-        const reason = typeof what === 'function' ? what() : what;
-        this.#showWait(reason);
+        const subject = typeof what === 'function' ? what() : what;
         const waitedMs = clock.monotonicMs() - startMs;
         if (waitedMs >= timeoutMs) {
-          const params = { duration: formatDuration(timeoutMs), what: reason ?? this.#title };
-          throw new ShoalError('timeout', msg('operations.timed-out', params));
+          this.#failUnlessExtended(subject, options);
+          startMs = clock.monotonicMs();
+          until = this.#timeIn(timeoutMs);
         }
+        if (isWork) this.#showWork(waitedMs, until);
+        else this.#showWait(subject, until);
         if (intervalMs !== undefined) await pause(clock, intervalMs, this.signal);
         else await journal.nap(Math.min(POLL_MS.max, POLL_MS.first + waitedMs / 100), this.signal);
       }
@@ -135,7 +148,7 @@ export class StepScope extends Steps implements Disposable {
   /** Waits for a time. After an interruption it waits again. */
   async sleep(what: Message, ms: number): Promise<void> {
     const dueMs = this.context.clock.monotonicMs() + ms;
-    await this.wait(what, () => this.context.clock.monotonicMs() >= dueMs, NO_TIMEOUT);
+    await this.wait(what, () => this.context.clock.monotonicMs() >= dueMs, { timeoutMs: ms + POLL_MS.max });
   }
 
   /** Waits while the operation is paused. With a reason, it pauses the operation first. A command of its kind resumes it. */
@@ -146,8 +159,8 @@ export class StepScope extends Steps implements Disposable {
         this.#showWait(reason);
         return { record: { ...this.record, paused: toDetail(reason, 2_048) } };
       });
-    const what = () => this.record.paused && fromDetail(this.record.paused);
-    await this.wait(what, () => what() === undefined, NO_TIMEOUT);
+    const what = () => fromDetail(this.record.paused ?? { detail: '' });
+    await this.wait(what, () => this.record.paused === undefined, LONG_TIMEOUT);
   }
 
   /** Stores writes through the operation's steward, unless the run has been interrupted. */
@@ -171,6 +184,7 @@ export class StepScope extends Steps implements Disposable {
     senders.set(command, this.record);
     await journal.save();
     let { signal } = this;
+    const until = this.#timeIn(this.#timeoutMs);
     for (let tries = 1; ; tries++) {
       await journal.confirm();
       signal.throwIfAborted();
@@ -186,11 +200,11 @@ export class StepScope extends Steps implements Disposable {
       } catch (error) {
         if (!(error instanceof ShoalError)) throw error;
         // An actor who has lost access gets `not-found` for things that still exist.
-        if (actor.teams?.length === 0 && !isTransient(error))
+        if (actor.teams?.length === 0 && !isTemporary(error))
           throw new ShoalError('forbidden', msg('teams.access-lost', { actor: actor.id }));
         if (error.code === 'not-found' && /\.(delete|undeploy|unschedule)$/.test(command.kind))
           return this.#markUnneeded(idempotencyKey.slice(0, 8));
-        if (isTransient(error)) this.#showWait(msg('operations.retrying', { reason: error.codedMessage }));
+        if (isTemporary(error)) this.#showWait(msg('operations.retrying', { reason: error.codedMessage }), until);
         else if (mayBeRefused || tries >= SEND_TRIES || !lagCodes.includes(error.code)) throw error;
         // A command with an unknown outcome may still take effect, so a cancellation waits a few tries for it.
         signal = error.code === 'not-replicated' && tries < SEND_TRIES ? journal.signal : this.signal;
@@ -207,21 +221,23 @@ export class StepScope extends Steps implements Disposable {
    */
   async join(id: OperationId | undefined, check?: () => void): Promise<void> {
     if (id === undefined) return;
-    const { records, kindOf } = this.context;
+    const { records, kindOf, clock } = this.context;
     this.addChild(id);
-    await this.wait(msg('operations.waiting-for-operation', { id }), () => readOperation(records, id));
+    const what = msg('operations.waiting-for-operation', { id });
+    await this.wait(what, () => readOperation(records, id), USUAL_TIMEOUT);
     const hasSucceeded = () => {
       const child = readOperation(records, id);
       if (child === undefined) throw new ShoalError('not-found', msg('operations.not-found', { id }));
       const failure =
         child.state === 'running' ? kindOf(child)?.failureOf?.(child) : child.problem && errorOf(child.problem);
       if (failure !== undefined) throw failure;
-      // A restore of the mesh cancels operations without a problem.
-      if (child.state === 'cancelled') throw new ShoalError('cancelled', msg('apps.cancelled'));
+      // A restore of the mesh ends operations without a problem.
+      if (child.state === 'superseded') throw new ShoalError('superseded', msg('operations.ended-by-restore'));
       if (child.state === 'running') check?.();
       return child.state !== 'running';
     };
-    await this.wait(() => undefined, hasSucceeded, NO_TIMEOUT);
+    const isProgressing = () => clock.nowMs() - Date.parse(readOperation(records, id)?.updatedAt ?? '') < TIMEOUT_MS;
+    await this.wait(what, hasSucceeded, { ...LONG_TIMEOUT, isWork: true, isProgressing });
   }
 
   /** Shows an operation as a child of the step. `send` and `join` do that themselves. */
@@ -262,8 +278,8 @@ export class StepScope extends Steps implements Disposable {
         return journal.save();
       },
       onProgress: (progress) => this.progress(progress),
-      onWait: (what) => this.#showWait(what),
-      ...(among && { ...among, key: `${this.place.key} ${among.key}`, async saveClaim() {}, onWait() {} }),
+      onSilence: (silence) => this.#showSilence(hostId, silence),
+      ...(among && { ...among, key: `${this.place.key} ${among.key}`, async saveClaim() {} }),
     });
   }
 
@@ -298,10 +314,42 @@ export class StepScope extends Steps implements Disposable {
   }
 
   /** A wait that a new steward continues keeps its start. */
-  #showWait(what: Message | undefined): void {
+  #showWait(what: Message | undefined, until?: string): void {
     const state = what === undefined ? 'running' : 'waiting';
-    if (state !== this.#stored.state) this.setState(this.place.path, state, detailChange(what));
-    else if (what !== undefined) this.#update(detailChange(what));
+    if (state !== this.#stored.state) this.setState(this.place.path, state, { ...detailChange(what), until });
+    else this.#update({ ...(what && detailChange(what)), until });
+  }
+
+  #showWork(waitedMs: number, until: string): void {
+    this.#showWait(undefined, waitedMs < SHORT_WORK_MS ? undefined : until);
+  }
+
+  #showSilence(hostId: HostId, silence: Silence | undefined): void {
+    if (silence === undefined) this.#silences.delete(hostId);
+    else if (!this.#silences.has(hostId))
+      this.#silences.set(hostId, {
+        what: silence.what,
+        until: this.#timeIn(Math.min(silence.leftMs, this.#timeoutMs)),
+      });
+    const [first] = this.#silences.values();
+    this.#showWait(first?.what, first?.until);
+  }
+
+  #timeIn(ms: number): string {
+    return timestamp({ nowMs: this.context.clock.nowMs() + ms });
+  }
+
+  /** @throws ShoalError timeout */
+  #failUnlessExtended(what: Message, { timeoutMs, isProgressing }: WaitOptions): void {
+    if (isProgressing?.() || (timeoutMs >= LONG_TIMEOUT.timeoutMs && this.context.awaitsUser())) return;
+    throw this.#timedOut(msg('operations.timed-out', { duration: formatDuration(timeoutMs), what }));
+  }
+
+  /** A host that does not respond is a known cause, so it comes first. */
+  #timedOut(message: Message): ShoalError {
+    const hosts = this.context.silentHosts();
+    const sentences = [msg('operations.silent-hosts', { hosts }), message];
+    return new ShoalError('timeout', hosts.length === 0 ? message : msg('common.sentences', { sentences }));
   }
 
   /** Returns whether the step has changed. */
@@ -315,10 +363,16 @@ export class StepScope extends Steps implements Disposable {
 
   #restartTimer(): void {
     this.#cancelTimer?.();
-    if (this.#untimed > 0 || !Number.isFinite(this.#timeoutMs)) return;
+    if (this.#untimed > 0) return;
     this.#cancelTimer = this.context.clock.after(this.#timeoutMs, () => {
-      const params = { step: this.#title, duration: formatDuration(this.#timeoutMs) };
-      this.#timeout.abort(new ShoalError('timeout', msg('operations.no-progress', params)));
+      if (this.context.journal.check() === undefined) return;
+      const duration = formatDuration(this.#timeoutMs);
+      const { state, detail = '', codedDetail } = this.#stored;
+      const what = state === 'waiting' && fromDetail({ detail, codedDetail });
+      const message = what
+        ? msg('operations.timed-out', { duration, what })
+        : msg('operations.no-progress', { step: this.#title, duration });
+      this.#timeout.abort(this.#timedOut(message));
     });
   }
 }

@@ -1,4 +1,4 @@
-import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { isAborted, messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
@@ -14,13 +14,17 @@ import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { pause } from '../lib/pause.ts';
 import { errorOf } from './core/lifecycle.ts';
 import type { StepChange, StepPath } from './core/steps.ts';
-import { detailChange, findStep, isActive, stepTitle, withoutInnerSteps, withStep } from './core/steps.ts';
+import { detailChange, findStep, isActive, stepTitle, TIMEOUT_MS, withoutInnerSteps, withStep } from './core/steps.ts';
 import type { HostTasks } from './host-tasks.ts';
 import type { Journal } from './journal.ts';
-/** A step fails when it has made no progress for this long, or has waited this long for one thing. */
-export const TIMEOUT_MS = 15 * 60_000;
-/** The options of a step or a wait that a user ends, or that waits for something with a limit of its own. */
-export const NO_TIMEOUT = { timeoutMs: Number.POSITIVE_INFINITY };
+
+/** The time limit of a wait for something that normally takes seconds or minutes. */
+export const USUAL_TIMEOUT = { timeoutMs: TIMEOUT_MS };
+/**
+ * The time limit of a step or a wait whose subject has limits of its own, such as a build. A wait starts this time again if an
+ * operation of its stack is then waiting for a user.
+ */
+export const LONG_TIMEOUT = { timeoutMs: 24 * 3_600_000 };
 
 /** The options of a step with which the downtime of apps begins. An operation that then makes no progress is a problem. */
 export const STOPS_APPS: StepOptions = { facts: { hasStoppedApps: true } };
@@ -42,6 +46,10 @@ export interface RunContext extends Pick<CatalogServices, 'runner' | 'cipher'> {
   readonly senders: WeakMap<Command, SequentialRecord>;
   actor(): Actor;
   kindOf(record: OperationRecord): { failureOf?(record: OperationRecord): ShoalError | undefined } | undefined;
+  /** Checks whether this operation, or another one of its stack, waits for a user. */
+  awaitsUser(): boolean;
+  /** Names the hosts that the operation involves, and that do not respond. */
+  silentHosts(): string[];
   /** Turns a bug into an error for users, and logs it. */
   explain(error: unknown): ShoalError;
 }
@@ -112,13 +120,13 @@ export abstract class StepRunner<Scope extends Attempt> {
     const errors: unknown[] = [];
     const onError = (error: unknown) => {
       errors.push(error);
-      if (!keepsGoing) stop.abort(new ShoalError('cancelled', msg('operations.other-step-failed')));
+      if (!keepsGoing) stop.abort(new ShoalError('interrupted', msg('operations.other-step-failed')));
     };
     await Promise.all(
       steps.map(([name, work, options = {}]) => this.#start(name, work, options, signal).catch(onError)),
     );
     this.context.journal.signal.throwIfAborted();
-    const isCause = (error: unknown) => !(error instanceof ShoalError && error.code === 'cancelled');
+    const isCause = (error: unknown) => !(error instanceof ShoalError && isAborted(error));
     if (errors.length > 0) throw errors.find(isCause) ?? errors[0];
   }
 
@@ -178,6 +186,7 @@ export abstract class StepRunner<Scope extends Attempt> {
       this.setState(path, summary?.isSkipped ? 'skipped' : 'done', {
         claim: undefined,
         unneeded: undefined,
+        timeoutMs: undefined,
         result,
         ...detailChange(summary?.message),
       });
@@ -197,6 +206,8 @@ export abstract class StepRunner<Scope extends Attempt> {
     for (;;) {
       const { attempt = 1, state } = findStep(this.record.steps, ...path) ?? {};
       if (state === undefined) this.#storeStart(path, options);
+      // A new steward starts the time limit again, and the deadline that users see counts from the last write.
+      else journal.change({}, 'progress');
       await journal.save();
       const key = `${this.place.key}/${path.at(-1)}#${attempt}`;
       const place = { path, key, signal, isUndo };
@@ -207,9 +218,16 @@ export abstract class StepRunner<Scope extends Attempt> {
         const error: unknown = step.signal.reason ?? thrown;
         const delayMs = error instanceof ShoalError && !signal.aborted ? options.retry?.(error, attempt) : undefined;
         if (delayMs === undefined) throw error;
+        const until = timestamp({ nowMs: clock.nowMs() + delayMs });
         const detail = detailChange(msg('operations.retrying', { reason: messageOfError(error) }));
         journal.change({ steps: withoutInnerSteps(this.record.steps, path) }, 'state');
-        this.setState(path, 'waiting', { attempt: attempt + 1, claim: undefined, unneeded: undefined, ...detail });
+        this.setState(path, 'waiting', {
+          attempt: attempt + 1,
+          claim: undefined,
+          unneeded: undefined,
+          until,
+          ...detail,
+        });
         await pause(clock, delayMs, signal);
         signal.throwIfAborted();
         this.setState(path, 'running', detailChange(undefined));
@@ -217,19 +235,23 @@ export abstract class StepRunner<Scope extends Attempt> {
     }
   }
 
-  #storeStart(path: StepPath, { facts }: StepOptions): void {
-    this.setState(path, 'running', { isUndo: this.place.isUndo || undefined });
+  #storeStart(path: StepPath, { facts, timeoutMs }: StepOptions): void {
+    this.setState(path, 'running', { isUndo: this.place.isUndo || undefined, timeoutMs });
     if (facts !== undefined) this.setFacts(facts);
   }
 
   #storeFailure(path: StepPath, { code, codedMessage }: ShoalError, signal: AbortSignal): void {
     const failure = { code, ...detailChange(codedMessage) };
-    if (code !== 'cancelled') this.setState(path, 'failed', failure);
+    if (code === 'interrupted' && signal.aborted) this.setState(path, 'interrupted', failure);
+    else if (code !== 'cancelled') this.setState(path, 'failed', failure);
     else this.setState(path, 'cancelled', { ...failure, isChildCancelled: !signal.aborted || undefined });
   }
 
   protected setState(path: StepPath, state: StepRecord['state'], change: StepChange = {}): void {
     const since = timestamp({ nowMs: this.context.clock.nowMs() });
-    this.context.journal.change({ steps: withStep(this.record.steps, path, { state, since, ...change }) }, 'state');
+    this.context.journal.change(
+      { steps: withStep(this.record.steps, path, { state, since, until: undefined, ...change }) },
+      'state',
+    );
   }
 }

@@ -1,4 +1,4 @@
-import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
+import { type ErrorCode, isOutageOf, ShoalError } from '../../../protocol/errors.ts';
 import {
   DOCKER_HUB,
   fullName,
@@ -26,8 +26,6 @@ import type { ImageMetadata } from './image-metadata.ts';
 import type { UpstreamImages } from './upstream-images.ts';
 
 const DEFAULT_TAG = 'latest';
-/** The upstream does not have the image or cannot be reached. A local Docker image of that name is then used instead. */
-const FALLBACK_ERRORS: readonly ErrorCode[] = ['image-not-found', 'upstream-unavailable', 'timeout'];
 
 export interface ImageResolverDeps {
   readonly images: ImageMetadata;
@@ -166,10 +164,14 @@ export class ImageResolver {
   }
 }
 
-/** Docker Hub returns "denied" for an image that does not exist. From other registries, "denied" means that the login was rejected. */
+/**
+ * A local Docker image is used if the upstream does not have the image or cannot be reached. Docker Hub returns "denied" for an
+ * image that does not exist. From other registries, "denied" means that the login was rejected.
+ */
 const canFallBack = (error: unknown, repository: string): error is ShoalError =>
   error instanceof ShoalError &&
-  (FALLBACK_ERRORS.includes(error.code) ||
+  (error.code === 'image-not-found' ||
+    isOutageOf('external', error) ||
     (error.code === 'upstream-denied' && upstreamOf(repository)?.host === DOCKER_HUB));
 
 const notFound = (message: Message): ShoalError =>

@@ -169,7 +169,7 @@ export class Prefetch {
   #end(image: Served): void {
     image.cancelIdle?.();
     for (const cancel of image.downloads.values())
-      cancel.abort(new ShoalError('cancelled', msg('images.download-cancelled')));
+      cancel.abort(new ShoalError('interrupted', msg('images.download-cancelled')));
     image.downloads.clear();
     image.ahead = [];
     image.windowBytes = WINDOW.initialBytes;

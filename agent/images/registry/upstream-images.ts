@@ -1,6 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { isDigest } from '../../../protocol/digest.ts';
-import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
+import { type ErrorCode, isOutageOf, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { namespaceOf, upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { parseCachedName } from '../../../protocol/images/upstream-cache.ts';
@@ -43,11 +43,7 @@ const KNOWN_TAG_MS = 20_000;
 const QUICK_CALL_MS = 2_000;
 /** How many stewards are tried before this member asks the upstream itself. */
 const STEWARDS = 2;
-/** Errors that are specific to one steward, so another member may succeed. */
-const HOST_SPECIFIC_ERRORS: readonly ErrorCode[] = ['host-unreachable', 'not-stored'];
 const RESOLVED_MAX = 1_024;
-/** Errors that mean the upstream is temporarily unavailable. The last known digest is used instead. */
-const TRANSIENT_ERRORS: readonly ErrorCode[] = ['upstream-unavailable', 'timeout'];
 
 export interface UpstreamImagesDeps extends ReferenceRecordsDeps {
   readonly blobs: Blobs;
@@ -120,7 +116,7 @@ export class UpstreamImages {
         await mergeReferenceRecords(this.#deps, reply.known);
         return found(reply.record ?? undefined, steward);
       } catch (error) {
-        const isHostSpecific = error instanceof ShoalError && HOST_SPECIFIC_ERRORS.includes(error.code);
+        const isHostSpecific = error instanceof ShoalError && (error.outage === 'host' || error.outage === 'disk');
         if (!isHostSpecific || signal.aborted) throw error;
         log.debug({ steward, repository, error }, 'the steward of the repository did not respond');
       }
@@ -205,7 +201,7 @@ export class UpstreamImages {
     };
     record.then(
       (found) => keep(found === undefined ? NEGATIVE_CACHE_MS : TAG_CACHE_MS),
-      (error: unknown) => keep(isTransient(error) ? NEGATIVE_CACHE_MS : 0),
+      (error: unknown) => keep(isOutageOf('external', error) ? NEGATIVE_CACHE_MS : 0),
     );
     return abortable(record, signal);
   }
@@ -254,7 +250,7 @@ export class UpstreamImages {
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
       if (error.code === 'not-found') return undefined;
-      if (!isTransient(error) || isDigest(reference)) throw error;
+      if (!isOutageOf('external', error) || isDigest(reference)) throw error;
       return await this.#lastKnown(repository, reference, error);
     }
   }
@@ -266,7 +262,7 @@ export class UpstreamImages {
       return await upstream.resolve(access, name.repository, tag, new AbortController().signal);
     } catch (error) {
       const hasFallback = this.#known(repository, tag) !== undefined;
-      if (isTransient(error) && hasFallback)
+      if (isOutageOf('external', error) && hasFallback)
         this.#downUntilMs.set(registryOf(repository), clock.monotonicMs() + DOWN_MS);
       throw error;
     }
@@ -333,8 +329,6 @@ export class UpstreamImages {
     return record;
   }
 }
-
-const isTransient = (error: unknown): boolean => error instanceof ShoalError && TRANSIENT_ERRORS.includes(error.code);
 
 /** Returns the registry of a repository, with the prefix of its cache. Each team can have its own URL and rate limit. */
 const registryOf = (repository: string): string => repository.split('/', parseCachedName(repository) ? 2 : 1).join('/');

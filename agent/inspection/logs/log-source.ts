@@ -59,7 +59,7 @@ export class LogSource {
    * @throws ShoalError not-found, rate-limited
    */
   read(original: LogRequest, signal: AbortSignal): AsyncIterable<readonly LogRecord[]> {
-    if (signal.aborted) throw new ShoalError('cancelled', msg('logs.request-cancelled'));
+    if (signal.aborted) throw new ShoalError('interrupted', msg('logs.request-cancelled'));
     const { history, clock } = this.#deps;
     const request = withLocalSince(original, clock.nowMs());
     if (request.previous !== true && this.#find(request) === undefined) {

@@ -132,7 +132,7 @@ export class Shells {
     const exec = await this.#starting.run(async () => {
       // The agent may have stopped while this start was queued. Nothing would end the process then.
       if (this.#stopped.signal.aborted)
-        throw new ShoalError('cancelled', msg('terminal.agent-stopping', { host: hostName }));
+        throw new ShoalError('interrupted', msg('terminal.agent-stopping', { host: hostName }));
       return engine.exec(engineId, execRequest, signal);
     }, request.tenant?.teams[0]);
     const session = new ShellSession({

@@ -116,7 +116,7 @@ export class BuildRunner {
       log.append(`${reason.detail}\n`);
       const code = error instanceof ShoalError ? error.code : 'internal';
       const isWorkerLost = attempt.coordinatorId !== undefined && code === 'host-unreachable';
-      const isHostFailure = isWorkerLost || code === 'cancelled' || code === 'engine-unavailable';
+      const isHostFailure = isWorkerLost || code === 'interrupted' || code === 'engine-unavailable';
       return isHostFailure ? { state: 'lost' } : { state: 'failed', ...reason };
     } finally {
       cancelTimeout();
@@ -143,4 +143,4 @@ export class BuildRunner {
   }
 }
 
-const stopped = () => new ShoalError('cancelled', msg('builds.stopped'));
+const stopped = () => new ShoalError('interrupted', msg('builds.stopped'));

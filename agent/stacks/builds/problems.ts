@@ -66,7 +66,7 @@ export function* findDeployProblems({ records, ageMs }: CheckedState): Generator
         output: builds.find(({ buildId }) => records.get(buildRecords.key({ stack, id: buildId }))?.state === 'failed'),
         affects: isRunning ? deploy.apps?.map(({ name }) => name) : [],
         isIncluded: isRollingBack,
-        isPlanned: readOperation(records, id)?.state === 'cancelled',
+        isPlanned: ['cancelled', 'superseded'].includes(readOperation(records, id)?.state ?? ''),
         isOver: isRemoved || deploys.some((later) => ends(later, deploy)),
       };
     }

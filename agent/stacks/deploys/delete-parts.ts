@@ -7,7 +7,7 @@ import type { StepName } from '../../../protocol/schemas/foundation/operation-st
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { findStep } from '../../foundation/operations/core/steps.ts';
 import type { Op } from '../../foundation/operations/op.ts';
-import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import type { ChangeSet, PinnedApp } from './core/change-set.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { hasEnded } from './core/progress.ts';
@@ -54,7 +54,7 @@ export async function deleteApps(
     await step.scope.wait(
       () => msg('stacks.waiting-for-dependents', { names: left() }),
       () => left().length === 0,
-      NO_TIMEOUT,
+      LONG_TIMEOUT,
     );
     await blamingApp(step, name, step.perform('delete', [deletionOf(name)]));
   };

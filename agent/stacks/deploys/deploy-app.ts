@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../protocol/errors.ts';
+import { isAborted, ShoalError } from '../../../protocol/errors.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
@@ -7,7 +7,7 @@ import { isAwaitedRoute, keepsContainers } from '../../../protocol/traffic/route
 import { endedOf } from '../../../protocol/workloads/ended-replicas.ts';
 import { isActive } from '../../../protocol/workloads/run-state.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { routeIdOf } from '../../traffic/ingress/core/route-decisions.ts';
 import { lateMessage } from '../../workloads/apps/core/deploy/lifecycle.ts';
 import { readAppOperation } from '../../workloads/apps/core/operations.ts';
@@ -96,7 +96,7 @@ async function awaitOtherStarts(step: StackStep): Promise<void> {
       dueMs = deps.clock.monotonicMs() + (RETRY_DELAYS_MS[scope.attempt - 2] ?? 0);
     return dueMs !== undefined && deps.clock.monotonicMs() >= dueMs;
   };
-  await scope.wait(msg('stacks.retrying'), isDue, NO_TIMEOUT);
+  await scope.wait(msg('stacks.retrying'), isDue, LONG_TIMEOUT);
 }
 
 /** Returns a check that throws once this deploy has waited too long for a first start. The app's own operation goes on. */
@@ -128,7 +128,7 @@ export async function awaitFirstStart(
   const check = healthyDeadlineMs ? firstStartDeadline(scope, { name, rollout: { healthyDeadlineMs } }) : undefined;
   const failure = await failureOf(step.join(operationId, check));
   if (failure === undefined) return;
-  if (failure.code === 'cancelled') throw failure;
+  if (isAborted(failure)) throw failure;
   const { code, codedMessage: reason } = await withLastOutput(scope, name, failure);
   throw new ShoalError(code, msg('stacks.app-failed', { name, reason }));
 }
@@ -165,7 +165,7 @@ export async function stopRuns(step: StackStep, app: string, isSelected: (job: R
     deps.records.list(runRecords.prefix(stack, app)).filter(({ value }) => isActive(value) && isSelected(value));
   for (const { value } of active())
     await step.send(`stop ${app} ${value.id}`, { kind: 'job.stop', stack, app, run: value.id });
-  await step.scope.wait(msg('stacks.waiting-for-runs', { name: app }), () => active().length === 0, NO_TIMEOUT);
+  await step.scope.wait(msg('stacks.waiting-for-runs', { name: app }), () => active().length === 0, LONG_TIMEOUT);
 }
 
 /** Waits for an app's dependencies, and for the release commands that come before it. Returns false if that would never end. */
@@ -188,7 +188,7 @@ async function awaitDependencies(
   ];
   const isBlocked = () => unmet().some(({ state }) => state === 'failed' || state === 'skipped');
   const what = () => msg('stacks.waiting-for', { names: unmet().map(({ name }) => name) });
-  await step.scope.wait(what, () => unmet().length === 0 || isBlocked(), NO_TIMEOUT);
+  await step.scope.wait(what, () => unmet().length === 0 || isBlocked(), LONG_TIMEOUT);
   return !isBlocked();
 }
 
@@ -245,7 +245,8 @@ async function awaitJob(step: StackStep, { document }: ChangeSet, name: string, 
       throw new ShoalError('not-found', msg('apps.app-not-found', { stack: step.stack, app: name }));
     return job !== undefined && (!isActive(job) || (isReady && !mustComplete));
   };
-  await step.scope.wait(() => (mustComplete ? msg('stacks.awaiting-job') : undefined), isOver, NO_TIMEOUT);
+  const what = mustComplete ? msg('stacks.awaiting-job') : msg('operations.waiting-for-run', { app: name });
+  await step.scope.wait(what, isOver, { ...LONG_TIMEOUT, isWork: !mustComplete });
   const job = current();
   if (job !== undefined && !isActive(job) && job.state !== 'succeeded') throw await jobFailure(step, job);
 }

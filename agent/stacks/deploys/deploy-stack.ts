@@ -5,7 +5,7 @@ import type { StepName } from '../../../protocol/schemas/foundation/operation-st
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import type { CatalogView, Write } from '../../foundation/catalog/core/verdict.ts';
 import type { Op } from '../../foundation/operations/op.ts';
-import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { whatIsLeftIn } from '../../workloads/apps/check-stack-empty.ts';
 import { hasSettings, previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
@@ -67,7 +67,7 @@ export async function performDeploy(
   await begin?.(changes);
 
   const copyData = (each: StackStep) => deps.extensions.one(forkSteps).copyData(each, changes);
-  if (op.input.copiesData) await op.step('copy-stack', onStack(deps, copyData), NO_TIMEOUT);
+  if (op.input.copiesData) await op.step('copy-stack', onStack(deps, copyData), LONG_TIMEOUT);
   if (setup.length > 0) await step('prepare-stack', (each) => each.perform('setup', setup));
 
   const failure = await failureOf(op.all(appStepsOf(deps, changes), { keepsGoing: !rollsBack }));

@@ -6,7 +6,7 @@ import type { StackInput } from '../../../protocol/schemas/stacks/stack-operatio
 import { overlay } from '../../foundation/catalog/core/overlay.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import type { Op } from '../../foundation/operations/op.ts';
-import { NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { volumeRecords } from '../../storage/volumes/records.ts';
 import { storedLinksOf } from '../../traffic/network/core/database-links.ts';
 import { whatIsLeftIn } from '../../workloads/apps/check-stack-empty.ts';
@@ -57,7 +57,7 @@ export async function performRemoval(deps: StacksDeps, op: Op<StackInput>): Prom
     );
   if (removesFork)
     return inTurn(removeApps, () =>
-      op.step('delete-fork', onStack(deps, deps.extensions.one(forkSteps).remove), NO_TIMEOUT),
+      op.step('delete-fork', onStack(deps, deps.extensions.one(forkSteps).remove), LONG_TIMEOUT),
     );
   const builds = deps.extensions.one(stackBuilds);
   await inTurn(

@@ -3,7 +3,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
 import { isActive } from '../../../protocol/workloads/run-state.ts';
-import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { runsOf } from '../../workloads/apps/core/runs.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
@@ -62,7 +62,7 @@ async function runReleaseCommand(
     const job = ownRun(step, app);
     return job === undefined ? readApp(deps.records, stack, app) === undefined : !isActive(job);
   };
-  await scope.wait(() => undefined, isOver, NO_TIMEOUT);
+  await scope.wait(msg('operations.waiting-for-release-command'), isOver, { ...LONG_TIMEOUT, isWork: true });
   const job = ownRun(step, app);
   if (job === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { stack, app }));
   if (job.state !== 'succeeded') throw await releaseCommandFailure(step, releaseCommand, job);
@@ -102,7 +102,7 @@ async function awaitTurn(
     const dueMs = clock.monotonicMs() + deadlineMs;
     const isOver = () => hasFailure(step.operation) || pending().length === 0;
     const what = () => msg('stacks.waiting-for', { names: pending() });
-    await step.scope.wait(what, () => isOver() || clock.monotonicMs() >= dueMs, NO_TIMEOUT);
+    await step.scope.wait(what, () => isOver() || clock.monotonicMs() >= dueMs, LONG_TIMEOUT);
     if (!isOver())
       throw new ShoalError('container-unhealthy', msg('release-commands.unhealthy', { names: pending(), stack }));
   };

@@ -5,7 +5,7 @@ import { countFinished, endedOf } from '../../../protocol/workloads/ended-replic
 import { isJob } from '../../../protocol/workloads/run-state.ts';
 import { isGone, isReachable, isSettled } from '../../foundation/hosts/core/placed-container.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, USUAL_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { runningOperation } from '../../workloads/apps/core/operations.ts';
 import { controlledAmong } from '../../workloads/apps/core/restore-pause.ts';
@@ -36,6 +36,7 @@ export async function stopStack(deps: StacksDeps, step: StepScope, stack: string
     await step.wait(
       () => msg('stopped-stacks.waiting-for-stop', { apps: apps() }),
       () => apps().length === 0,
+      USUAL_TIMEOUT,
     );
   }
 }

@@ -6,7 +6,7 @@ import type { StackInput } from '../../../protocol/schemas/stacks/stack-operatio
 import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { findStep } from '../../foundation/operations/core/steps.ts';
 import type { Op } from '../../foundation/operations/op.ts';
-import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { copiesOf } from '../../storage/volumes/core/copies.ts';
 import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import type { AppChanges, ChangeSet } from './core/change-set.ts';
@@ -32,7 +32,7 @@ export function addUndoSteps(deps: StacksDeps, op: Op<StackInput>, changes: Chan
   const undo = (name: StepName, work: (step: StackStep) => Promise<unknown>) => op.undo(name, onStack(deps, work));
   if (op.record.kind === 'stack-fork' && rollsBack) {
     // A fork has no data that its source lacks.
-    op.undo('delete-fork', onStack(deps, deps.extensions.one(forkSteps).remove), NO_TIMEOUT);
+    op.undo('delete-fork', onStack(deps, deps.extensions.one(forkSteps).remove), LONG_TIMEOUT);
     return;
   }
   // All steps must keep the same apps, although their containers go on starting.

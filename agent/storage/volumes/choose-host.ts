@@ -47,7 +47,7 @@ async function whyUnfit(
         return true;
       }
       const refusal = refusals.find((each) => each.hostId === hostId);
-      reason = refusal ? fromDetail(refusal) : msg('volumes.timed-out');
+      reason = refusal ? fromDetail(refusal) : msg('operations.silent-hosts', { hosts: [host] });
       return refusal?.rule !== 'no-answer' && refusal?.rule !== 'engine-unreachable';
     };
     if (!(await waitUntil(hasResponded, waitMs, signal)) && canBeSlow) return undefined;

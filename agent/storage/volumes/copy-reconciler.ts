@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../protocol/errors.ts';
+import { isUnanswered, ShoalError } from '../../../protocol/errors.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
@@ -284,7 +284,6 @@ export class CopyReconciler {
  * its containers have stopped, or this host is a worker that is cut off.
  */
 function pollIfTemporary(error: unknown): Result {
-  if (error instanceof ShoalError && (isLost(error) || ['conflict', 'host-unreachable'].includes(error.code)))
-    return POLL;
+  if (isUnanswered(error) || (error instanceof ShoalError && (isLost(error) || error.code === 'conflict'))) return POLL;
   throw error;
 }

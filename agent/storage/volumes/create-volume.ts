@@ -2,7 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
-import { NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import type { ConfirmSwitch } from './confirm-switch.ts';
 import type { VolumesContext } from './context.ts';
 import { currentCopy, generationOf, isCurrent } from './core/copies.ts';
@@ -53,7 +53,11 @@ export function resetVolumeOnHost(
       const [volume = ''] = op.input.volumes;
       // On its own host, the reset confirms the switch as it makes it.
       const isElsewhere = () => currentCopy(context.records, stack, volume)?.hostId !== hostId;
-      await op.step('confirm-switch', (step) => confirmSwitch(step, stack, isElsewhere() ? [volume] : []), NO_TIMEOUT);
+      await op.step(
+        'confirm-switch',
+        (step) => confirmSwitch(step, stack, isElsewhere() ? [volume] : []),
+        LONG_TIMEOUT,
+      );
       await onHost(`reset-volume ${volume}`, resetTask);
     },
   });

@@ -214,7 +214,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     api,
     adds,
     init: () => unrecorded.init(),
-    stop: () => stopped.abort(new ShoalError('cancelled', msg('apps.cancelled'))),
+    stop: () => stopped.abort(new ShoalError('interrupted', msg('operations.agent-stopping'))),
   };
 }
 

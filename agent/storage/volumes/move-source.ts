@@ -2,6 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { FillingCopy, VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { formatDuration } from '../../../protocol/units.ts';
 import { firstStarts } from '../../workloads/apps/core/deploy/lifecycle.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { checkTarget } from './choose-host.ts';
@@ -46,6 +47,9 @@ interface Copied {
 export const notStarted = ({ input }: VolumeMove, reason: Message): ShoalError =>
   new ShoalError('create-failed', msg('volumes.not-started', { host: input.toHostName, reason }));
 
+const timedOut = (move: VolumeMove, ms: number, what: Message): ShoalError =>
+  notStarted(move, msg('volumes.timed-out', { duration: formatDuration(ms), what }));
+
 /**
  * Does the work of moves from this host. The source alone decides between the switch to the target and a restart here, so no partition
  * can cause both. For a worker, the member that performs the move decides, and the worker starts nothing until it has seen the result.
@@ -70,7 +74,18 @@ export class MoveSource {
   async check({ operation: move, signal }: Task): Promise<void> {
     const { volumes, toHostId } = move.input;
     this.#checkFirstStarts(move);
-    await checkTarget(this.#context, move.stack, volumes, toHostId, signal, { waitMs: SLOW_HOST_MS });
+    await checkTarget(this.#context, move.stack, volumes, toHostId, signal, { waitMs: SLOW_HOST_MS }).catch(
+      (error: unknown) => {
+        this.#checkTargetIsUp(move);
+        throw error;
+      },
+    );
+  }
+
+  /** A target that is down may return, so that error is temporary. @throws ShoalError host-unreachable */
+  #checkTargetIsUp({ input }: VolumeMove): void {
+    if (this.#context.stateOf(input.toHostId) === 'down')
+      throw new ShoalError('host-unreachable', msg('volumes.host-unavailable', { host: input.toHostName }));
   }
 
   /** Creates copies on the target, and fills them while the apps run. */
@@ -211,7 +226,8 @@ export class MoveSource {
     const isReady = () =>
       view.recordOf(toHostId)?.engine.state === 'ready' && (!canPullAhead || this.#retrying(task, hasImages));
     report({ status: msg('volumes.waiting-for-images', { host: toHostName }) });
-    if (!(await waitUntil(isReady, PULL_MS, signal))) throw notStarted(move, msg('volumes.timed-out'));
+    if (!(await waitUntil(isReady, PULL_MS, signal)))
+      throw timedOut(move, PULL_MS, msg('volumes.waiting-for-images', { host: toHostName }));
   }
 
   /** Gives up a final pass that hangs although both hosts are alive, so that the app does not stay down. */
@@ -229,7 +245,7 @@ export class MoveSource {
         cancel = startTimer();
       });
     } catch (error) {
-      throw stall.signal.aborted ? notStarted(move, msg('volumes.timed-out')) : error;
+      throw stall.signal.aborted ? timedOut(move, stallMs, msg('volumes.status-last-pass')) : error;
     } finally {
       cancel();
     }
@@ -247,6 +263,7 @@ export class MoveSource {
       const isSwitched = async () => {
         if (uses().length === 0) await this.switchOver(move.id);
         if (!this.#switchable.has(move.id)) return true;
+        this.#checkTargetIsUp(move);
         const failure = failureOn(this.#context, move, toHostId);
         if (failure !== undefined) throw notStarted(move, failure);
         return false;
@@ -255,7 +272,11 @@ export class MoveSource {
       const containers = view.recordOf(toHostId)?.containers ?? [];
       const isCreating = uses().some((use) => containers.some((each) => isContainerOf(use, each)));
       if (!(isCreating && (await waitUntil(isSwitched, SLOW_HOST_MS, signal))))
-        throw notStarted(move, msg('volumes.timed-out'));
+        throw timedOut(
+          move,
+          isCreating ? START_MS + SLOW_HOST_MS : START_MS,
+          msg('volumes.status-starting', { host: move.input.toHostName }),
+        );
     } finally {
       if (!this.#switchable.delete(move.id)) await this.#switching;
     }

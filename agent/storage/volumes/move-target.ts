@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { isAborted, isTemporary, messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Bytes, OperationIdSchema, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
@@ -79,7 +79,11 @@ export class MoveTarget implements Arrivals {
       'volumes.has-images',
       { request: OperationIdSchema, response: Type.Boolean() },
       async (id, from) => {
-        const { images } = this.#begin(this.#read(id, from));
+        const move = this.#read(id, from);
+        const incoming = this.#begin(move);
+        const { images } = incoming;
+        // The next round of the move pulls again.
+        if (isTemporary(images)) this.#pull(move, incoming);
         if (images instanceof ShoalError) throw images;
         return images === 'present';
       },
@@ -96,7 +100,7 @@ export class MoveTarget implements Arrivals {
   #prune(): void {
     for (const [id, { ended }] of this.#incoming) {
       if (readVolumeMove(this.#context.records, id)?.state === 'running') continue;
-      ended.abort(new ShoalError('cancelled', msg('apps.cancelled')));
+      ended.abort(new ShoalError('interrupted', msg('operations.no-longer-needed')));
       this.#incoming.delete(id);
     }
   }
@@ -122,7 +126,7 @@ export class MoveTarget implements Arrivals {
     try {
       await start();
     } catch (error) {
-      if (!(error instanceof ShoalError) || isLost(error) || error.code === 'cancelled') throw error;
+      if (!(error instanceof ShoalError) || isLost(error) || isAborted(error)) throw error;
       incoming.starts -= 1;
       const move = readVolumeMove(records, id);
       if (incoming.starts === 0 && move?.state === 'running')
@@ -142,12 +146,18 @@ export class MoveTarget implements Arrivals {
   }
 
   /** Pulls the images while the data is copied, so that the pull does not add to the downtime. */
-  #begin({ id, stack, input: { volumes } }: VolumeMove): Incoming {
-    const { records, fetchImage, stopped } = this.#context;
-    const known = this.#incoming.get(id);
+  #begin(move: VolumeMove): Incoming {
+    const known = this.#incoming.get(move.id);
     if (known !== undefined) return known;
     const incoming: Incoming = { ended: new AbortController(), images: 'pulling', starts: 0 };
-    this.#incoming.set(id, incoming);
+    this.#incoming.set(move.id, incoming);
+    this.#pull(move, incoming);
+    return incoming;
+  }
+
+  #pull({ stack, input: { volumes } }: VolumeMove, incoming: Incoming): void {
+    const { records, fetchImage, stopped } = this.#context;
+    incoming.images = 'pulling';
     const signal = AbortSignal.any([incoming.ended.signal, stopped]);
     const images = usesOfAll(records, stack, volumes).flatMap(({ version }) => imagesOf(version));
     Promise.all(
@@ -164,6 +174,5 @@ export class MoveTarget implements Arrivals {
         incoming.images = error instanceof ShoalError ? error : new ShoalError('internal', messageOfError(error));
       },
     );
-    return incoming;
   }
 }

@@ -1,17 +1,32 @@
+import type { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
+import { OUTAGE_MS } from '../../foundation/operations/core/steps.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { STOPS_APPS } from '../../foundation/operations/steps.ts';
+import { failureOf, STOPS_APPS, USUAL_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { replicasLock, whyMustKeepRunning } from '../../workloads/apps/core/planned-stops.ts';
 import type { VolumesContext } from './context.ts';
 import { copiesMadeBy, hasTakenEffect } from './core/copies.ts';
 import { isContainerOf } from './core/mounts.ts';
-import type { VolumeMove } from './core/operations.ts';
+import type { MoveInput, VolumeMove } from './core/operations.ts';
 import { volumeMove } from './core/operations.ts';
 import { type MoveSource, notStarted } from './move-source.ts';
-import { activeUsesOf, defineVolumeOperation, failureOn, waitForApps } from './volume-steps.ts';
+import {
+  activeUsesOf,
+  defineVolumeOperation,
+  failureOn,
+  isBrieflyDown,
+  type VolumeSteps,
+  waitForApps,
+} from './volume-steps.ts';
 import { defineVolumeTask } from './volume-task.ts';
 import type { VolumeTasks } from './volume-tasks.ts';
+
+/** How often a move begins, if outages interrupt it. */
+const ROUNDS_MAX = 3;
+/** The mesh has noticed by then that a host or its Docker engine is down. */
+const NOTICE_MS = 10_000;
 
 const checkTask = defineVolumeTask('volumes.check-move', volumeMove);
 const copyTask = defineVolumeTask('volumes.copy-live', volumeMove);
@@ -31,13 +46,16 @@ export function moveVolumes(context: VolumesContext, tasks: VolumeTasks, source:
     ],
     retry: ({ input: { toHostId } }, volume) => ({ kind: 'volume.move', ...volume, toHostId }),
     async run(steps) {
-      const { op, operation: move, onHost } = steps;
-      const { toHostId, toHostName } = op.input;
-      await onHost(`check-target ${toHostName}`, checkTask);
-      await onHost(`copy-live ${toHostName}`, copyTask);
-      if (move.locks?.some((lock) => lock.startsWith(replicasLock(''))))
-        await op.step('wait-for-replicas', (step) => waitForReplicas(context, step, move));
-      await onHost(`stop-and-hand-over ${toHostName}`, handOverTask, STOPS_APPS);
+      const { operation: move } = steps;
+      const { toHostId, toHostName } = move.input;
+      for (let round = 1; ; round++) {
+        const failure = await failureOf(copyAndHandOver(context, steps, round));
+        if (failure === undefined) break;
+        if (round === ROUNDS_MAX || !isOutage(failure)) throw failure;
+        await steps.op.step(inRound(`wait-for-hosts ${toHostName}`, round), (step) =>
+          waitForHosts(context, step, move, failure),
+        );
+      }
       await waitForApps(context, steps, {
         hostId: toHostId,
         hostName: toHostName,
@@ -46,6 +64,41 @@ export function moveVolumes(context: VolumesContext, tasks: VolumeTasks, source:
       });
     },
   });
+}
+
+/** A host or its Docker engine was unreachable, or its agent has restarted. A timeout has had its retries already. */
+const isOutage = ({ outage }: ShoalError): boolean => outage === 'host' || outage === 'docker';
+
+const inRound = (name: StepName, round: number): StepName => (round === 1 ? name : `${name} (${round})`);
+
+/** After a failure, the apps run on the source, and the unfinished copies are discarded. */
+async function copyAndHandOver(context: VolumesContext, steps: VolumeSteps<MoveInput>, round: number): Promise<void> {
+  const { op, operation: move, onHost } = steps;
+  const { hostName, toHostName } = move.input;
+  if (round > 1) await steps.prepareAgain(inRound(`prepare-host ${hostName}`, round));
+  await onHost(inRound(`check-target ${toHostName}`, round), checkTask);
+  await onHost(inRound(`copy-live ${toHostName}`, round), copyTask);
+  if (move.locks?.some((lock) => lock.startsWith(replicasLock(''))))
+    await op.step(inRound('wait-for-replicas', round), (step) => waitForReplicas(context, step, move));
+  await onHost(inRound(`stop-and-hand-over ${toHostName}`, round), handOverTask, STOPS_APPS);
+}
+
+/** Waits until both hosts and their Docker engines respond again. @throws ShoalError the failure, if they do not */
+async function waitForHosts(context: VolumesContext, step: StepScope, move: VolumeMove, failure: ShoalError) {
+  const { view, stateOf } = context;
+  step.setFacts({ hasStoppedApps: false });
+  const away = () =>
+    [move.hostId, move.input.toHostId].find(
+      (id) => stateOf(id) !== 'up' || view.recordOf(id)?.engine.state !== 'ready',
+    );
+  const areBack = () => {
+    const hostId = away();
+    if (hostId !== undefined && stateOf(hostId) !== 'up' && !isBrieflyDown(context, hostId)) throw failure;
+    return hostId === undefined;
+  };
+  const what = () => msg('operations.waiting-for-host', { host: view.nameOf(away() ?? move.hostId) });
+  await step.sleep(msg('operations.retrying', { reason: failure.codedMessage }), NOTICE_MS);
+  if (await failureOf(step.wait(what, areBack, { timeoutMs: OUTAGE_MS }))) throw failure;
 }
 
 /** Waits until the apps with a primary can spare the replicas that the move stops. */
@@ -60,7 +113,11 @@ async function waitForReplicas(context: VolumesContext, step: StepScope, move: V
     });
     return what && msg('roles.waiting', { what });
   };
-  await step.wait(blocker, () => blocker() === undefined);
+  await step.wait(
+    () => blocker() ?? msg('catalog.not-synced'),
+    () => blocker() === undefined,
+    USUAL_TIMEOUT,
+  );
 }
 
 /** A new steward may not know of the switch yet. @throws ShoalError create-failed if the target has given its copies back */

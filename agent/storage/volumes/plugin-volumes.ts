@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../protocol/errors.ts';
+import { isAborted, ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { PluginHost } from '../../../protocol/schemas/storage/volume-plugin.ts';
@@ -114,7 +114,7 @@ export class PluginVolumes {
     const created = await engine
       .createVolume({ name, labels: stackLabels(records, stack), plugin: driver, options }, signal)
       .catch((error: unknown) => {
-        if (!(error instanceof ShoalError) || ['engine-unavailable', 'cancelled'].includes(error.code)) throw error;
+        if (!(error instanceof ShoalError) || error.outage === 'docker' || isAborted(error)) throw error;
         if (error.code === 'timeout') throw failed(msg('volumes.plugin-unresponsive', { driver, host }));
         const reason = verbatim(maskOptions(error.message, Object.values(options)));
         throw failed(msg('volumes.plugin-failed', { driver, volume: `${stack}/${volume}`, reason }));

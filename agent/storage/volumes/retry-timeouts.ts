@@ -2,7 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import type { VolumesContext } from './context.ts';
 
-/** How long one step of a move waits for a slow host. A move is aborted much sooner if its target is down. */
+/** How long one step of a move waits for a slow host. A move gives up sooner if its target is down. */
 export const SLOW_HOST_MS = 10 * 60_000;
 /** The longest timeout within a step. An attempt that took longer was working until then. */
 const TIMEOUT_MS = 60_000;

@@ -84,7 +84,7 @@ export class StartGuard {
     const deadlineMs = clock.monotonicMs() + WAIT_MS;
     const tryStart = async (): Promise<boolean> => {
       if (findLocalContainer(identity.containerId)?.phase === 'removing')
-        throw new ShoalError('cancelled', msg('apps.cancelled'));
+        throw new ShoalError('interrupted', msg('operations.no-longer-needed'));
       if (copies.some((copy) => this.#copies.isHeld(copy))) return false;
       if (names.some((name) => isAwaitingSwitch(records, identity.stack, name))) return false;
       if (this.#latestOf(copies).some((copy) => isSwitching(records, copy))) return false;

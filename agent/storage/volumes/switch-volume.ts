@@ -3,7 +3,7 @@ import { ulid } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
-import { NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import type { ConfirmSwitch } from './confirm-switch.ts';
 import type { VolumesContext } from './context.ts';
@@ -32,7 +32,7 @@ export function switchVolumes(
     async run(steps) {
       const { op, operation, onHost } = steps;
       const { volumes, hostName } = operation.input;
-      await op.step('confirm-switch', (step) => confirmSwitch(step, operation.stack, volumes), NO_TIMEOUT);
+      await op.step('confirm-switch', (step) => confirmSwitch(step, operation.stack, volumes), LONG_TIMEOUT);
       await onHost(`use-old-copy ${hostName}`, switchTask);
       await waitForApps(context, steps, {
         hostId: operation.hostId,

@@ -114,7 +114,7 @@ export class FakeVolumeFiles implements VolumeFiles {
     const kills = this.#kills;
     for (const share of [0.5, 1]) {
       await pause(this.#clock, this.passMs / 2, signal);
-      if (signal.aborted || kills !== this.#kills) throw failure('cancelled', 'cancelled');
+      if (signal.aborted || kills !== this.#kills) throw failure('interrupted', 'cancelled');
       if (dial !== undefined) {
         if (share === 1) await Array.fromAsync((await dial('data', signal)).end(JSON.stringify([...files])));
         onProgress(Math.floor(sizeOf(files) * share));
@@ -228,7 +228,7 @@ export class FakeVolumeFiles implements VolumeFiles {
   }
 
   #files(volume: string, signal: AbortSignal): Map<string, string> {
-    if (signal.aborted) throw failure('cancelled', 'cancelled');
+    if (signal.aborted) throw failure('interrupted', 'cancelled');
     const found = this.#engine.volumes.get(volume);
     if (found === undefined) throw failure('not-found', `no such volume: ${volume}`);
     return found.files;

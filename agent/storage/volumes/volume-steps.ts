@@ -8,12 +8,13 @@ import type { StepName } from '../../../protocol/schemas/foundation/operation-st
 import { isAsleep } from '../../../protocol/stacks/sleep.ts';
 import { endedOf } from '../../../protocol/workloads/ended-replicas.ts';
 import { isSettled } from '../../foundation/hosts/core/placed-container.ts';
+import { OUTAGE_MS } from '../../foundation/operations/core/steps.ts';
 import type { Op } from '../../foundation/operations/op.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import type { StepOptions } from '../../foundation/operations/steps.ts';
-import { failureOf, NO_TIMEOUT, STOPS_APPS } from '../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT, STOPS_APPS } from '../../foundation/operations/steps.ts';
 import { isAppStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import type { VolumesContext } from './context.ts';
 import { unusedVolumeWrites } from './core/cleanup-writes.ts';
@@ -30,12 +31,14 @@ const HEALTHY_MS = 15 * 60_000;
 const PERFORMERS_MAX = 3;
 
 /** What the function of a volume operation can do once its host is prepared. */
-interface VolumeSteps<Input extends OnVolumes> {
+export interface VolumeSteps<Input extends OnVolumes> {
   readonly op: Op<Input>;
   /** The operation as it was when this run began. */
   readonly operation: VolumeOperation<Input>;
   /** Runs a task on the operation's host, or on the member that performs it for a worker. The task limits its own waits. */
   onHost(name: StepName, task: VolumeTask<Input>, options?: StepOptions): Promise<void>;
+  /** Prepares the host again after a task has failed. */
+  prepareAgain(name: StepName): Promise<void>;
 }
 
 export interface VolumeSequence<Input extends OnVolumes> {
@@ -83,7 +86,7 @@ export function defineVolumeOperation<Input extends OnVolumes>(
           return chosen;
         },
         {
-          ...NO_TIMEOUT,
+          ...LONG_TIMEOUT,
           retry: ({ code }, attempt) =>
             code === 'host-unreachable' && hasStandIn && attempt < PERFORMERS_MAX ? 0 : undefined,
         },
@@ -91,8 +94,10 @@ export function defineVolumeOperation<Input extends OnVolumes>(
       await run({
         op,
         operation,
+        prepareAgain: (name) =>
+          op.step(name, (step) => runTask<OnVolumes>(context, step, performer, prepareTask, operation), LONG_TIMEOUT),
         onHost: (name, task, options) =>
-          op.step(name, (step) => runTask(context, step, performer, task, operation), { ...NO_TIMEOUT, ...options }),
+          op.step(name, (step) => runTask(context, step, performer, task, operation), { ...LONG_TIMEOUT, ...options }),
       });
     },
   });
@@ -132,9 +137,14 @@ function hasEnded({ app, cluster, version, numbers }: Use): boolean {
   return numbers.every((replica) => finished.includes(replica) || failed.includes(replica));
 }
 
+/** Checks whether a host is down, but not yet for so long that operations give up on it. */
+export const isBrieflyDown = ({ view, stateOf }: VolumesContext, hostId: HostId): boolean =>
+  stateOf(hostId) === 'down' && view.effectiveStatusOf(hostId).hostLostMs < OUTAGE_MS;
+
 /** Returns why the apps of an operation's volumes will not become healthy on a host. */
 export function failureOn(context: VolumesContext, operation: VolumeOperation, hostId: HostId): Message | undefined {
   const { view, stateOf } = context;
+  if (isBrieflyDown(context, hostId)) return undefined;
   if (stateOf(hostId) !== 'up') return msg('volumes.host-unavailable', { host: view.nameOf(hostId) });
   const uses = activeUsesOf(context, operation);
   const failed = view
@@ -175,9 +185,12 @@ export async function waitForApps<Input extends OnVolumes>(
     return isSwitched && unhealthyApps().length === 0;
   };
   const wait = async (step: StepScope) => {
-    const what = () => msg('volumes.waiting-for-apps', { apps: unhealthyApps() });
+    const what = () =>
+      isBrieflyDown(context, hostId)
+        ? msg('operations.waiting-for-host', { host: hostName })
+        : msg('volumes.waiting-for-apps', { apps: unhealthyApps() });
     const error = await failureOf(step.wait(what, areHealthy, { timeoutMs: HEALTHY_MS }));
-    if (error?.code === 'timeout') throw new ShoalError('container-unhealthy', notHealthy(msg('volumes.timed-out')));
+    if (error?.code === 'timeout') throw new ShoalError('container-unhealthy', notHealthy(error.codedMessage));
     if (error !== undefined) throw error;
   };
   const failure = await failureOf(op.step(`wait-for-apps ${hostName}`, wait, STOPS_APPS));

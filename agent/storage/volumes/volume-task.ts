@@ -5,6 +5,7 @@ import { CodedMessage } from '../../../protocol/schemas/foundation/message.ts';
 import { CatalogRecords } from '../../foundation/catalog/record-body.ts';
 import type { CatalogRecord } from '../../foundation/mesh/core/records/record.ts';
 import type { Method } from '../../foundation/mesh/define-call.ts';
+import { OUTAGE_MS } from '../../foundation/operations/core/steps.ts';
 import type { HostTask, Progress } from '../../foundation/operations/host-tasks.ts';
 import { defineHostTask } from '../../foundation/operations/host-tasks.ts';
 import type { VolumesContext } from './context.ts';
@@ -40,7 +41,7 @@ export const defineVolumeTask = <Input extends OnVolumes>(
   keysOf: VolumeTask<Input>['keysOf'] = () => [],
 ): VolumeTask<Input> => ({
   type,
-  hostTask: defineHostTask(method, { input: CatalogRecords, result: TaskResult }),
+  hostTask: defineHostTask(method, { input: CatalogRecords, result: TaskResult, hostLostMs: OUTAGE_MS }),
   keysOf,
 });
 

@@ -10,24 +10,27 @@ import { pause } from '../../foundation/lib/pause.ts';
 import { ignore } from '../../foundation/mesh/byte-streams.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { rivalOf } from '../../foundation/operations/core/locks.ts';
+import { OUTAGE_MS } from '../../foundation/operations/core/steps.ts';
 import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
 import { cleanupWrites } from './core/cleanup-writes.ts';
-import { currentCopy, hasTakenEffect } from './core/copies.ts';
+import { currentCopy, handoverOf, hasTakenEffect } from './core/copies.ts';
 import { whyStranded } from './core/locations.ts';
 import type { OnVolumes, VolumeOperation } from './core/operations.ts';
 import { isVolumeOperation, volumeMove } from './core/operations.ts';
 import { mayHold } from './core/worker-volumes.ts';
 import type { DataHost } from './data-host.ts';
 import { VolumeSlots } from './volume-slots.ts';
+import { isBrieflyDown } from './volume-steps.ts';
 import type { TaskContext, TaskProgress, TaskResult, VolumeTask } from './volume-task.ts';
 import { createTaskContext, prepareTask, recordsOfTask } from './volume-task.ts';
 
-/** An operation fails when its worker, or the Docker engine of its host, has been lost for this long. */
+/** A move stops when its worker, or the Docker engine of its host, has been lost for this long. It begins again if that returns. */
 const HOST_LOST_MS = 15_000;
 /** An agent stops well within this time. */
 const AGENT_STOP_MS = 60_000;
+/** The step that waits for the task has a deadline, and stops it. */
 const FOREVER = Number.POSITIVE_INFINITY;
 
 /**
@@ -126,7 +129,9 @@ export class VolumeTasks {
     const { records, stopped, name: host } = this.#context;
     stopped.throwIfAborted();
     const known = this.#sessions.get(operation.id);
-    if (known !== undefined) return this.#run(known, signal, async () => {});
+    if (known !== undefined && known.closed === undefined) return this.#run(known, signal, async () => {});
+    // A move begins again after an outage, once its unfinished copies are discarded.
+    await known?.closed;
     const abort = new AbortController();
     const resources = new DisposableStack();
     const session: Session = { operation, abort, resources, work: Promise.resolve(), isClaimed: false };
@@ -201,14 +206,19 @@ export class VolumeTasks {
     const cancelled = new ShoalError('cancelled', msg('apps.cancelled'));
     const unavailable = (hostId: HostId) =>
       new ShoalError('host-unreachable', msg('volumes.host-unavailable', { host: view.nameOf(hostId) }));
-    if (!isVolumeOperation(operation) || operation.state !== 'running') return cancelled;
-    if (operation.cancelRequested || operation.problem || rivalOf(records, operation)) return cancelled;
+    const ended = new ShoalError('interrupted', msg('operations.no-longer-needed'));
+    if (!isVolumeOperation(operation) || operation.state !== 'running') return ended;
+    if (operation.cancelRequested) return cancelled;
+    if (operation.problem || rivalOf(records, operation)) return ended;
     const { hostId } = operation;
-    if (view.isEvicted(hostId) || view.effectiveStatusOf(hostId).hostLostMs >= HOST_LOST_MS) return unavailable(hostId);
+    const lostMs = volumeMove.is(operation) ? HOST_LOST_MS : OUTAGE_MS;
+    if (view.isEvicted(hostId) || view.effectiveStatusOf(hostId).hostLostMs >= lostMs) return unavailable(hostId);
     if (!volumeMove.is(operation)) return undefined;
     const { toHostId, drainId = '' } = operation.input;
     if (readMoveOperation(records, drainId)?.cancelRequested === true) return cancelled;
-    return stateOf(toHostId) === 'up' ? undefined : unavailable(toHostId);
+    // Copying can wait for the target, but stopped apps must not.
+    const mayWait = handoverOf(records, operation) === undefined && isBrieflyDown(this.#context, toHostId);
+    return mayWait || stateOf(toHostId) === 'up' ? undefined : unavailable(toHostId);
   }
 
   /** Stops the running task, discards what is unfinished, and then releases the slot and the claim. The first reason counts. */

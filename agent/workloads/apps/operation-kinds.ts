@@ -8,11 +8,14 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
+import { TIMEOUT_MS } from '../../foundation/operations/core/steps.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
+import { shownDeadlineMs } from './controller/operation-timer.ts';
 import { readApp } from './core/apps.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { drainMoves, isCurrentMove, moveStewardKey } from './core/drains.ts';
 import { composeMoves } from './core/moves/compose-moves.ts';
+import { deadlineMsOf } from './core/moves/evaluate-moves.ts';
 import { composeOperation } from './core/operation-view.ts';
 import { isReferencedByApp, retryCommand } from './core/operations.ts';
 import type { ObserveMovesDeps } from './moves/observe-moves.ts';
@@ -29,7 +32,7 @@ type Deps = WithVolumePlacement &
   };
 
 /** Describes deploys, rollouts and the other operations that the controller of an app performs. */
-export function appOperationKind({ catalog, view }: Deps): OperationKind<AppOperationRecord> {
+export function appOperationKind({ catalog, view, clock }: Deps): OperationKind<AppOperationRecord> {
   const records = catalogViewOf(catalog);
   const stewardKey = ({ stack, app }: AppOperationRecord) => appRecords.key(stack, app);
   const deploymentOf = ({ id, stack, app }: AppOperationRecord) =>
@@ -37,6 +40,12 @@ export function appOperationKind({ catalog, view }: Deps): OperationKind<AppOper
   return {
     stewardKey,
     isReferenced: isReferencedByApp,
+    deadlineMsOf(record) {
+      const app = readApp(records, record.stack, record.app);
+      const deployment = deploymentOf(record);
+      if (app === undefined || deployment === undefined) return Date.parse(record.createdAt) + TIMEOUT_MS;
+      return shownDeadlineMs({ app, deployment }, record, clock.nowMs());
+    },
     failureOf(record) {
       const { paused } = deploymentOf(record)?.rollout ?? {};
       return paused?.by === 'failure' ? new ShoalError('container-unhealthy', fromDetail(paused)) : undefined;
@@ -70,6 +79,7 @@ export function moveOperationKind(deps: Deps): OperationKind<MoveOperationRecord
   return {
     stewardKey: moveStewardKey,
     isReferenced: isCurrentMove,
+    deadlineMsOf,
     present(record, hasSteps) {
       const started = hasSteps ? deps.volumePlacement().movesOf(record) : [];
       const observed = {

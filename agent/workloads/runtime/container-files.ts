@@ -79,7 +79,9 @@ export class ContainerFiles {
     if (files.length === 0) return { mounts: [], written: 0 };
     const { clock, copyOf } = this.#deps;
     const deadline = new AbortController();
-    const cancel = clock.after(FETCH_MS, () => deadline.abort());
+    const cancel = clock.after(FETCH_MS, () =>
+      deadline.abort(new DOMException('The files did not arrive.', 'TimeoutError')),
+    );
     let mounts: CreateContainer['files'][number][] = [];
     let written = 0;
     try {

@@ -105,7 +105,7 @@ export class Executor {
 
   perform(identity: ContainerIdentity, effect: EngineEffect): void {
     if (effect.type === 'abandon') {
-      const reason = new ShoalError('cancelled', msg('runtime.fetch-cancelled'));
+      const reason = new ShoalError('interrupted', msg('runtime.fetch-cancelled'));
       this.#fetches.get(identity.containerId)?.abort(reason);
       return;
     }

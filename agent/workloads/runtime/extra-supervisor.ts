@@ -91,7 +91,7 @@ export class ExtraSupervisor {
       cancelTimer: () => {},
     };
     this.#replicas.set(identity.containerId, replica);
-    if (lifecycle.phase !== 'starting') this.#settleGate(replica, new ShoalError('cancelled', CANCELLED));
+    if (lifecycle.phase !== 'starting') this.#settleGate(replica, new ShoalError('interrupted', CANCELLED));
     if (lifecycle.phase === 'failed' || lifecycle.phase === 'removed') {
       replica.cancelTimer();
       if (this.#replicas.delete(identity.containerId)) this.#deps.resyncSoon();
@@ -118,7 +118,7 @@ export class ExtraSupervisor {
    */
   async beforeMainStart({ containerId }: ContainerIdentity): Promise<void> {
     const replica = this.#replicas.get(containerId);
-    if (replica?.main.lifecycle.phase !== 'starting') throw new ShoalError('cancelled', CANCELLED);
+    if (replica?.main.lifecycle.phase !== 'starting') throw new ShoalError('interrupted', CANCELLED);
     replica.gate ??= Promise.withResolvers();
     replica.culprit = MAIN;
     this.wake(containerId);

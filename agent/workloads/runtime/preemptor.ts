@@ -49,7 +49,7 @@ export class Preemptor {
     const { containerId } = successor;
     while (victimsOf(ledger, containerId).length > 0) {
       if (supervisor().get(containerId)?.lifecycle.phase !== 'creating')
-        throw new ShoalError('cancelled', msg('apps.cancelled'));
+        throw new ShoalError('interrupted', msg('operations.no-longer-needed'));
       const changed = new Promise<void>((resolve) => this.#waiting.set(containerId, resolve));
       this.#displaceFor(successor);
       await changed;

@@ -52,7 +52,9 @@ export const STEP_DETAIL_MAX = 4_096;
 /** The most child operations that a step names. */
 export const STEP_CHILDREN_MAX = 16;
 
-const startedStates = ['running', 'waiting', 'done', 'skipped', 'failed', 'cancelled'] as const;
+const startedStates = ['running', 'waiting', 'done', 'skipped', 'failed', 'cancelled', 'interrupted'] as const;
+
+const until = Type.Optional(Type.String({ ...Timestamp, description: 'When the wait ends at the latest.' }));
 
 const shown = {
   isUndo: Type.Optional(Type.Boolean({ description: 'True if it undoes changes after a failure or a cancellation.' })),
@@ -61,6 +63,7 @@ const shown = {
     Type.String({ maxLength: STEP_DETAIL_MAX, description: 'What it is doing or waiting for, or why it has failed.' }),
   ),
   codedDetail,
+  until,
   hostId: Type.Optional(HostIdSchema),
   bytes: Type.Optional(Bytes),
   totalBytes: Type.Optional(Bytes),
@@ -77,6 +80,8 @@ export const StepRecord = Type.Object({
   /** When it entered its state. */
   since: Timestamp,
   ...shown,
+  /** How long it may go without progress, if that is not the default. */
+  timeoutMs: Type.Optional(Type.Integer({ minimum: 0 })),
   /** The error code, if it has failed or was cancelled. */
   code: Type.Optional(Type.String({ maxLength: 64 })),
   /** True if a user has cancelled what the step waited for, such as its child operation, and not the step's own operation. */
@@ -175,7 +180,17 @@ export const progressFields = {
   steps: Type.Array(Step),
   waiting: Type.Optional(
     Type.Object(
-      { ...detailOf(STEP_DETAIL_MAX).properties, since: Timestamp },
+      {
+        ...detailOf(STEP_DETAIL_MAX).properties,
+        since: Timestamp,
+        until,
+        isForUser: Type.Optional(
+          Type.Boolean({ description: 'True if only a user ends it. It then has no deadline.' }),
+        ),
+        silentHosts: Type.Optional(
+          Type.Array(Type.String(), { description: 'The hosts that the operation involves, and that do not respond.' }),
+        ),
+      },
       { description: 'What holds up the operation, or one of its children.' },
     ),
   ),

@@ -157,7 +157,8 @@ export const OperationState = Type.Union([
   Type.Literal('running'),
   Type.Literal('succeeded'),
   Type.Literal('failed'),
-  Type.Literal('cancelled'),
+  Type.Literal('cancelled', { description: 'A user has cancelled it.' }),
+  Type.Literal('superseded', { description: 'A later request has replaced it.' }),
 ]);
 export type OperationState = Type.Static<typeof OperationState>;
 

@@ -116,4 +116,5 @@ export type StepVerb =
   | 'verify-blobs'
   | 'wait-for-apps'
   | 'wait-for-drills'
+  | 'wait-for-hosts'
   | 'wait-for-replicas';

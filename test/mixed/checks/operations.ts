@@ -28,6 +28,7 @@ export class OperationWatch {
           `${admin.host} runs ${id}, which had ${ended.state}`,
         );
     }
+    for (const operation of running) this.#run.waits.checkRunning(operation);
     const gone = this.#running.filter(({ id }) => !this.#ended.has(id) && running.every((other) => other.id !== id));
     this.#running = running;
     for (const { id } of gone) {
@@ -43,7 +44,7 @@ export class OperationWatch {
     for (const operation of await admin.list('listOperations')) {
       const { id, kind, state, problem } = operation;
       if (!this.#ended.has(id) && state !== 'running') this.#end(operation);
-      // One whose change has lost in a partition may be cancelled.
+      // One whose change has lost in a partition may be superseded.
       if (this.#ended.get(id)?.state === 'succeeded' && problem !== undefined && problem.code !== 'superseded')
         journal.fail('ended stays ended', `${kind} fails after its success${this.#cause}`, `${id}: ${problem?.detail}`);
     }
@@ -53,8 +54,10 @@ export class OperationWatch {
     return this.#run.mesh.wasSplitSince(0) ? ', after a partition' : '';
   }
 
-  #end({ id, kind, state, problem, createdAt, finishedAt = createdAt }: Operation): void {
-    const { world, journal, mesh } = this.#run;
+  #end(operation: Operation): void {
+    const { id, kind, state, problem, createdAt, finishedAt = createdAt } = operation;
+    const { world, journal, mesh, waits } = this.#run;
+    waits.checkEnded(operation);
     this.#ended.set(id, { state, atMs: world.nowMs() });
     journal.trace(`${kind} ${id} ${state} ${problem?.detail ?? ''}`);
     journal.count(`${kind} ${state}`);

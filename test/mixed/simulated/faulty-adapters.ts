@@ -137,7 +137,7 @@ function faultyTransport({ transport, clock }: Adapters, faultsOf: (host: HostId
   async function exchange<T>(to: HostId, { timeoutMs, signal }: CallOptions, send: () => Promise<T>): Promise<T> {
     const { promise: failed, reject } = Promise.withResolvers<never>();
     const timeOut = () => reject(new ShoalError('timeout', msg('mesh.call-timed-out', { timeoutMs })));
-    const abort = () => reject(new ShoalError('cancelled', msg('mesh.call-cancelled')));
+    const abort = () => reject(new ShoalError('interrupted', msg('mesh.call-cancelled')));
     const cancel = clock.after(timeoutMs, () => own.whenAwake(timeOut));
     signal?.addEventListener('abort', abort);
     const reply = travel(hostId, to)

@@ -29,7 +29,7 @@ export function simulateDocker(host: MemoryHost, clock: Clock): void {
     const [, repository = '', digest = ''] = /^127\.0\.0\.1:5000\/(.+)@(.+)$/.exec(reference) ?? [];
     await engine.version(signal);
     const { promise: failed, reject } = Promise.withResolvers<never>();
-    const abort = () => reject(new ShoalError('cancelled', msg('docker.call-cancelled')));
+    const abort = () => reject(new ShoalError('interrupted', msg('docker.call-cancelled')));
     signal.addEventListener('abort', abort);
     const cancel = clock.after(PULL_STALLED_MS, () =>
       reject(new ShoalError('timeout', msg('docker.pull-stalled', { reference }))),

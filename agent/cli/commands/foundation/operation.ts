@@ -21,7 +21,7 @@ import { operationError, watchOperation } from '../../watch.ts';
 
 const UPGRADE = 'mesh-upgrade';
 const PREEMPTIONS_SHOWN = 10;
-const STATES: readonly Operation['state'][] = ['running', 'succeeded', 'failed', 'cancelled'];
+const STATES: readonly Operation['state'][] = ['running', 'succeeded', 'failed', 'cancelled', 'superseded'];
 
 /** The kinds whose commands ask before they interrupt a service. A retry may come at a worse time, so it asks again. */
 const INTERRUPTIONS: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
+import { isAborted, ShoalError } from '../../../../protocol/errors.ts';
 import { fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { DrillInput, DrillResult } from '../../../../protocol/schemas/data/backups/schedule.ts';
@@ -10,7 +10,7 @@ import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
 import type { Op } from '../../../foundation/operations/op.ts';
 import { defineOperation } from '../../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
-import { failureOf, NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { inventoryOf } from '../../../stacks/deploys/core/inventory.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { HEALTHY_DEADLINE_MS } from '../../../workloads/runtime/core/startup.ts';
@@ -58,7 +58,7 @@ export const defineDrill = (deps: DrillsDeps) =>
       op.atEnd(({ id: operationId, problem }) => {
         const finishedAt = timestamp({ nowMs: clock.nowMs() });
         const failure = problem && { problem: toDetail(fromDetail(problem), 4_096) };
-        const result = problem?.code === 'cancelled' ? undefined : { ...found, ...failure, operationId, finishedAt };
+        const result = problem && isAborted(problem) ? undefined : { ...found, ...failure, operationId, finishedAt };
         return readStack(records, op.stack) ? [resultWrite(records, op.stack, finishedAt, result)] : [];
       });
       const turn = await op.step('wait-for-drills', (step) => awaitTurn(deps, op, step));
@@ -74,7 +74,7 @@ export const defineDrill = (deps: DrillsDeps) =>
 
 async function awaitTurn({ records, clock }: DrillsDeps, op: Op<Input>, step: StepScope) {
   const inTurn = () => drillsInTurn(runningDrillsOf(records), ({ stack = '' }) => ownerOf(records, 'stack', stack));
-  await step.wait(msg('drills.waiting'), () => inTurn().some(({ id }) => id === op.record.id), NO_TIMEOUT);
+  await step.wait(msg('drills.waiting'), () => inTurn().some(({ id }) => id === op.record.id), LONG_TIMEOUT);
   return { backup: backupToProve(records, op.stack, op.input).id, startedMs: clock.nowMs() };
 }
 
@@ -87,7 +87,7 @@ async function prove(deps: DrillsDeps, op: Op<Input>, step: StepScope, turn: { b
   const id = await startCopy(records, platform.restores, step, request);
   await step.join(id, () => {
     if (outsidePauseOf(records) || !canDrill(records, op.stack))
-      throw new ShoalError('cancelled', msg('apps.cancelled'));
+      throw new ShoalError('interrupted', msg('drills.interrupted'));
     if (elapsedMs(clock, turn.startedMs) > DRILL_HOURS_MAX * HOUR_MS)
       throw new ShoalError('timeout', msg('drills.too-slow', { hours: DRILL_HOURS_MAX }));
   });

@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
+import { isAborted, ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
@@ -59,7 +59,7 @@ export function createPlacesModule(deps: PlacesDeps): { services: PlacesServices
 
 /** Checks whether every other place would fail in the same way. */
 const isFinal = ({ code, codedMessage }: ShoalError): boolean =>
-  code === 'cancelled' || code === 'disk-full' || /^archives\.(no-file|not-a-file|bad-name)$/.test(codedMessage.code);
+  isAborted({ code }) || code === 'disk-full' || /^archives\.(no-file|not-a-file|bad-name)$/.test(codedMessage.code);
 
 function combine(failures: ReadonlyMap<string, ShoalError>): ShoalError {
   const [first = new ShoalError('not-found', msg('archives.not-in-place'))] = failures.values();

@@ -13,7 +13,13 @@ import { findStep } from '../../../foundation/operations/core/steps.ts';
 import type { Op } from '../../../foundation/operations/op.ts';
 import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
-import { failureOf, NO_TIMEOUT, STOPS_APPS, type StepOptions } from '../../../foundation/operations/steps.ts';
+import {
+  failureOf,
+  LONG_TIMEOUT,
+  STOPS_APPS,
+  type StepOptions,
+  USUAL_TIMEOUT,
+} from '../../../foundation/operations/steps.ts';
 import { fullNameOf, keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { containersOf } from '../../../stacks/deploys/stop-stack.ts';
@@ -141,7 +147,7 @@ class Restore {
     const hasStandIn = volumes.some(({ hostId }) => !view.abilitiesOf(hostId).canRunDataTasks);
     await this.#onHosts(step, volumes, this.#tasks.fill, {
       // A host may wait long for a slot. The places limit their own waits.
-      ...NO_TIMEOUT,
+      ...LONG_TIMEOUT,
       retry: ({ code }, attempt) =>
         hasStandIn && code === 'host-unreachable' && attempt < PERFORMERS_MAX ? RETRY_MS : undefined,
     });
@@ -151,6 +157,7 @@ class Restore {
     await step.wait(
       () => msg('restores.waiting-for-jobs', { apps: jobs().map(({ name }) => name) }),
       () => jobs().length === 0,
+      USUAL_TIMEOUT,
     );
     this.#check();
     return step.record.steps.flatMap(({ path, result }): string[] =>
@@ -172,6 +179,7 @@ class Restore {
     await step.wait(
       () => msg('stopped-stacks.waiting-for-stop', { apps: left() }),
       () => left().length === 0,
+      USUAL_TIMEOUT,
     );
     const replaced = volumes
       .flatMap(({ stack, volume }) => currentCopy(records, stack, volume) ?? [])
@@ -188,7 +196,7 @@ class Restore {
     const only = isDataOnly && { only: replaced.map(keyOfVolume) };
     const backUp = (inner: StepScope) =>
       backUpStack({ ...order, ...only, cause: 'restore', deps: this.#deps, step: inner, failed: [] }, stack);
-    const failure = await failureOf(step.step('back-up-stack', backUp, NO_TIMEOUT));
+    const failure = await failureOf(step.step('back-up-stack', backUp, LONG_TIMEOUT));
     step.signal.throwIfAborted();
     if (failure) throw new ShoalError(failure.code, msg('restores.not-kept', { reason: failure.codedMessage }));
   }
@@ -202,7 +210,7 @@ class Restore {
         const copy = copiesOf(records, target.stack, target.volume).find(({ id }) => copyIds.includes(id));
         return copy ? { copy, target } : [];
       });
-    await step.wait(msg('catalog.not-synced'), () => filled().length === input.volumes.length);
+    await step.wait(msg('catalog.not-synced'), () => filled().length === input.volumes.length, USUAL_TIMEOUT);
     const lost = filled().find(({ copy }) => copy.state === 'deleted');
     if (lost !== undefined)
       throw new ShoalError('conflict', msg('restores.changed', { name: fullNameOf(lost.target) }));

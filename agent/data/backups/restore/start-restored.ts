@@ -8,7 +8,7 @@ import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { sendToAllHosts } from '../../../foundation/hosts/send-to-all-hosts.ts';
 import type { Op } from '../../../foundation/operations/op.ts';
 import type { StepScope, Steps } from '../../../foundation/operations/step-scope.ts';
-import { failureOf } from '../../../foundation/operations/steps.ts';
+import { failureOf, USUAL_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { RETRY_DELAYS_MS } from '../../../stacks/deploys/core/dependencies.ts';
 import { actingFor } from '../../../stacks/deploys/core/stack-actor.ts';
 import { keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
@@ -94,7 +94,11 @@ async function keepApps(deps: RestoreDeps, step: StepScope, { servers, apps, sou
   });
   for (const command of [...servers, ...ofSource, ...apps]) {
     const app = () => readApp(records, command.stack, command.app);
-    await step.wait(msg('stopped-stacks.waiting-for-stop', { apps: [command.app] }), () => app()?.state !== 'deleting');
+    await step.wait(
+      msg('stopped-stacks.waiting-for-stop', { apps: [command.app] }),
+      () => app()?.state !== 'deleting',
+      USUAL_TIMEOUT,
+    );
     await step.write(() => {
       if (app()?.deployments.length) return [];
       const verdict = predictVerdict(deps, command, records, localContext(deps, step.actor));

@@ -1,3 +1,4 @@
+import { msg } from '../../../../protocol/messages/message.ts';
 import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
@@ -36,6 +37,7 @@ export async function startCopy(
 export async function removeCopy(view: CatalogView, step: StepScope, stack: string): Promise<void> {
   const isGone = () => forkOf(view, stack)?.drill === undefined;
   if (!isGone()) await step.send({ kind: 'stack.delete', stack, volumes: true }, { actor: drillAdmin });
+  const what = () => msg('operations.waiting-for-operation', { id: runningOperationOf(view, stack)?.id ?? '' });
   const hasEnded = () => isGone() || runningOperationOf(view, stack) === undefined;
-  await step.wait(() => undefined, hasEnded, { timeoutMs: REMOVAL_MS });
+  await step.wait(what, hasEnded, { timeoutMs: REMOVAL_MS, isWork: true });
 }

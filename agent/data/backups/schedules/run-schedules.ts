@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
+import { isTemporary, ShoalError } from '../../../../protocol/errors.ts';
 import { backupIdOf } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg, optionalMessage } from '../../../../protocol/messages/message.ts';
@@ -12,7 +12,6 @@ import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { type Result, watch } from '../../../foundation/lib/controllers/controller.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
-import { isTransient } from '../../../foundation/operations/journal.ts';
 import { failureOf } from '../../../foundation/operations/steps.ts';
 import { backupRecords, meshBackupRecords } from '../../../storage/archives/records.ts';
 import { copyRecords } from '../../../storage/volumes/records.ts';
@@ -133,7 +132,7 @@ class ScheduleRun {
       await this.#update(({ retryAt: _, ...state }) => ({ ...state, startedAt, ...(operationId && { operationId }) }));
     } catch (error) {
       if (!(error instanceof ShoalError) || this.#signal.aborted) throw error;
-      const mayPass = error.code === 'in-progress' || isTransient(error);
+      const mayPass = error.code === 'in-progress' || isTemporary(error);
       if (!mayPass || nowMs - dueMs > LATE_MS)
         await this.#update((state) => withFailure({ ...state, startedAt }, error.codedMessage, nowMs));
     }

@@ -22,7 +22,7 @@ export async function backUpStack(order: BackupRun, stack: string): Promise<void
   const [copied] = await new StackCopier(run).copy([stack], () => {
     archive = stackDefinition(deps, stack, planStackBackup(deps.records, stack, run).volumes);
   });
-  if (copied === undefined) throw new ShoalError('cancelled', msg('stacks.not-found', { stack }));
+  if (copied === undefined) throw new ShoalError('interrupted', msg('stacks.not-found', { stack }));
   let { record } = copied;
   try {
     if (copied.error && (isAllOrNothing(cause) || record.volumes.length === 0)) throw copied.error;

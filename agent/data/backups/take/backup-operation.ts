@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
+import { isAborted, ShoalError } from '../../../../protocol/errors.ts';
 import { backupIdOf } from '../../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import type { BackupFailure } from '../../../../protocol/schemas/data/backups/backup.ts';
@@ -7,7 +7,7 @@ import type { StepName } from '../../../../protocol/schemas/foundation/operation
 import type { Op } from '../../../foundation/operations/op.ts';
 import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
-import { failureOf, NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { meshBackupRecords } from '../../../storage/archives/records.ts';
 import { backupKeyOf, pendingDeletionWrites, stacksInBackup } from '../core/backups.ts';
 import {
@@ -55,7 +55,7 @@ export const defineBackup = (deps: BackupsDeps): OperationKind =>
             if (!isAllOrNothing(op.input.cause)) await waitForEnd(step, () => backupAhead(records, op.record));
             await work({ ...op.input, ...opened, deps, step, id, isOfMeshBackup: stack === undefined });
           },
-          { ...NO_TIMEOUT, facts: { isCopyingStoppedApps: false } },
+          { ...LONG_TIMEOUT, facts: { isCopyingStoppedApps: false } },
         );
       if (stack === undefined) {
         await inStep('back-up-stacks', backUpStacks);
@@ -73,7 +73,7 @@ const waitForEnd = (step: StepScope, find: () => OperationRecord | undefined) =>
   step.wait(
     () => msg('operations.waiting-for-operation', { id: find()?.id ?? '' }),
     () => find() === undefined,
-    NO_TIMEOUT,
+    LONG_TIMEOUT,
   );
 
 /** Finds the places that can be written to, before any app is paused. @throws ShoalError if there is none */
@@ -92,7 +92,7 @@ async function openPlaces(deps: BackupsDeps, op: Op<BackupInput>): Promise<Pick<
     const error = await failureOf(op.step(`open-target ${name}`, open, { retry }));
     if (error === undefined) continue;
     places = places.filter((place) => place !== name);
-    if (places.length === 0 || error.code === 'cancelled') throw error;
+    if (places.length === 0 || isAborted(error)) throw error;
     failed.push(backupFailure('place', { name }, error.codedMessage));
   }
   return { places, failed };

@@ -84,7 +84,7 @@ export function serveCopyTasks(deps: BackupsDeps): void {
     const key = `${operationId} ${input.hostId}`;
     const abort = new AbortController();
     // A steward gives a host one task at a time. An earlier one is that of a former steward, and its result is unused.
-    running.get(key)?.abort(new ShoalError('cancelled', msg('apps.cancelled')));
+    running.get(key)?.abort(new ShoalError('interrupted', msg('operations.no-longer-needed')));
     running.set(key, abort);
     using cleanup = new DisposableStack();
     cleanup.defer(() => void (running.get(key) === abort && running.delete(key)));

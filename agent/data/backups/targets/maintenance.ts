@@ -9,7 +9,7 @@ import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { findStep } from '../../../foundation/operations/core/steps.ts';
 import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
-import { NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { LONG_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { backupsIn } from '../core/backups.ts';
 import { maintenanceOperations, runningBackups } from '../core/operations.ts';
 import { type BackupsDeps, openTarget, storeEach } from '../deps.ts';
@@ -94,7 +94,7 @@ export const defineMaintenance = (deps: BackupsDeps, work: TargetWork): Operatio
           return restic.check(openTarget(deps, target).repository, 1 + (passedChecks % parts), parts, signal);
         },
         {
-          ...NO_TIMEOUT,
+          ...LONG_TIMEOUT,
           retry: ({ code }, attempt) =>
             code === 'in-progress' &&
             attempt <= UPLOAD_WAIT.attempts &&

@@ -5,7 +5,7 @@ import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import type { HighAvailability } from '../../../../protocol/schemas/data/database.ts';
 import { projectOfStack } from '../../../foundation/catalog/core/stack-id.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
-import { NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { LONG_TIMEOUT, USUAL_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { resolveSpec } from '../../../workloads/apps/routes/resolve-image.ts';
 import type { DatabaseId } from '../core/databases.ts';
 import type { DatabasesDeps } from '../deps.ts';
@@ -46,9 +46,9 @@ export async function buildHaImage(deps: DatabasesDeps, step: StepScope, id: Dat
   );
   await step.send({ kind: 'build.upload', stack, ...context, recipe, repository, tag });
   const find = () => buildOf(deps, step, stack);
-  const { number } = await step.wait(() => undefined, find);
+  const { number } = await step.wait(msg('catalog.not-synced'), find, USUAL_TIMEOUT);
   const ended = () => (find()?.finishedAt ? find() : undefined);
-  const { result, ...build } = await step.wait(msg('ha.building', { stack, number }), ended, NO_TIMEOUT);
+  const { result, ...build } = await step.wait(msg('ha.building', { stack, number }), ended, LONG_TIMEOUT);
   if (result === undefined)
     throw new ShoalError(
       'conflict',

@@ -7,7 +7,13 @@ import type { Container } from '../../../../protocol/schemas/foundation/host.ts'
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { staleReason } from '../../../../protocol/workloads/container-status.ts';
 import type { StepScope, Steps } from '../../../foundation/operations/step-scope.ts';
-import { failureOf, NO_TIMEOUT, STOPS_APPS, type StepOptions } from '../../../foundation/operations/steps.ts';
+import {
+  failureOf,
+  LONG_TIMEOUT,
+  STOPS_APPS,
+  type StepOptions,
+  USUAL_TIMEOUT,
+} from '../../../foundation/operations/steps.ts';
 import { pullImage } from '../../../images/registry/image-tasks.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import {
@@ -135,7 +141,7 @@ export async function toReplicated(
     const deploy = await step.send({ ...replicatedDeployOf(version.spec, record, ha), ...extras });
     const isWritable = watchFirstCopy(deps, step, id);
     await step.join(deploy, isWritable);
-    await step.wait(msg('ha.waiting-for-standby'), isWritable, NO_TIMEOUT);
+    await step.wait(msg('ha.waiting-for-standby'), isWritable, LONG_TIMEOUT);
   });
 }
 
@@ -156,7 +162,7 @@ async function chooseSurvivor(
     if (primary && !(await failureOf(outputOf(deps, step, primary, replicaCommand('pin'))))) return primary.replica;
     return deps.clock.monotonicMs() >= endMs && 'none';
   };
-  const pinned = await step.wait(msg('ha.waiting-for-primary'), pinPrimary, { intervalMs: 1_000 });
+  const pinned = await step.wait(msg('ha.waiting-for-primary'), pinPrimary, { ...USUAL_TIMEOUT, intervalMs: 1_000 });
   if (typeof pinned === 'number') return { replica: pinned, isComplete: true };
   const database = fullNameOf(id);
   if (mode === 'refuse') throw new ShoalError('conflict', msg('ha.no-primary', { database }));
@@ -182,7 +188,12 @@ export async function leaveCluster(deps: DatabasesDeps, step: StepScope, id: Dat
   const isServer = ({ ready, hostId }: Container) =>
     ready && hostId === currentCopy(deps.records, id.stack, volume)?.hostId;
   const what = msg('databases.waiting-for-server', { database: fullNameOf(id) });
-  await outputOf(deps, step, await step.wait(what, () => containersOf(deps, id).find(isServer)), LEAVE_CLUSTER);
+  await outputOf(
+    deps,
+    step,
+    await step.wait(what, () => containersOf(deps, id).find(isServer), USUAL_TIMEOUT),
+    LEAVE_CLUSTER,
+  );
 }
 
 /** Replaces the replicas with one server on the primary's data. It cannot be undone, but it can be run again after a failure. */

@@ -1,6 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
+import { USUAL_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
@@ -35,6 +36,7 @@ export async function restartApp(
   await step.wait(
     () => msg('operations.waiting-for-operation', { id: busyId() ?? '' }),
     () => busyId() === undefined,
+    USUAL_TIMEOUT,
   );
   const app = read();
   if (app?.state !== 'active' || (isAsleep(app) && view.containersOf(stack, name).length === 0)) return;

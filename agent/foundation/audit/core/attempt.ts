@@ -14,7 +14,7 @@ export interface Attempt {
 }
 
 /** After these errors a change may still have been applied. A client can cause some of them by disconnecting. */
-const uncertainCodes: readonly string[] = ['timeout', 'cancelled', 'not-replicated', 'internal'];
+const uncertainCodes: readonly string[] = ['timeout', 'interrupted', 'not-replicated', 'internal'];
 
 /** Checks whether a user may have changed something. Such an attempt always gets its own entry. */
 export const isAccepted = ({ actor, result, code = '' }: Attempt): boolean =>

@@ -32,7 +32,7 @@ export async function withDeadline<T>(
   }
 }
 
-export const cancelled = () => new ShoalError('cancelled', msg('docker.call-cancelled'));
+export const cancelled = () => new ShoalError('interrupted', msg('docker.call-cancelled'));
 
 const timedOut = (timeoutMs: number) =>
   new ShoalError('timeout', msg('docker.timeout', { seconds: Math.round(timeoutMs / 1_000) }));

@@ -80,7 +80,7 @@ async function sendRequest(
   } catch (cause) {
     stream?.abort(new Error('the call ended'));
     if (kept !== undefined && cause instanceof EndOfStream) return sendRequest(undefined, streams, request, options);
-    if (cancel?.aborted) throw new ShoalError('cancelled', msg('mesh.call-cancelled'), { cause });
+    if (cancel?.aborted) throw new ShoalError('interrupted', msg('mesh.call-cancelled'), { cause });
     if (deadline.aborted) throw new ShoalError('timeout', msg('mesh.call-timed-out', { timeoutMs }), { cause });
     if (cause instanceof ShoalError) throw cause;
     throw new ShoalError('host-unreachable', msg('mesh.connection-closed'), { cause });
@@ -183,7 +183,7 @@ async function during<T>(stream: Stream, timeoutMs: number, step: (signal: Abort
     () => end.abort(new DOMException('The operation timed out.', 'TimeoutError')),
     timeoutMs,
   ).unref();
-  const isGone = () => end.abort(new ShoalError('cancelled', msg('mesh.caller-disconnected')));
+  const isGone = () => end.abort(new ShoalError('interrupted', msg('mesh.caller-disconnected')));
   stream.addEventListener('close', isGone);
   try {
     return await step(end.signal);

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Libp2p } from 'libp2p';
-import { type ErrorCode, ShoalError } from '../../../../protocol/errors.ts';
+import { type ErrorCode, isOutageOf, ShoalError } from '../../../../protocol/errors.ts';
 import type { MeshId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { endpointInAddress } from '../core/host-in-address.ts';
@@ -26,14 +26,6 @@ export interface DialJoinOptions {
 
 const WAIT_MAX_MS = 4_000;
 
-/** Errors after which another member or a later attempt may succeed. */
-const transientCodes: readonly string[] = [
-  'host-unreachable',
-  'timeout',
-  'not-ready',
-  'not-replicated',
-] satisfies ErrorCode[];
-
 /**
  * Sends the join request to the first member that responds. It is the only call that a non-member may make.
  *
@@ -55,7 +47,8 @@ export async function dialJoin(options: DialJoinOptions): Promise<Uint8Array> {
       try {
         return await tryEachAddress(node, options);
       } catch (error) {
-        if (performance.now() >= untilMs || !isTransient(error)) throw explain(error, options.addresses, [...reached]);
+        if (performance.now() >= untilMs || !isOutageOf('host', error))
+          throw explain(error, options.addresses, [...reached]);
         await setTimeout(WAIT_MAX_MS * Math.random(), undefined, { signal });
       }
     }
@@ -79,7 +72,7 @@ async function tryEachAddress(node: Libp2p, options: DialJoinOptions): Promise<U
       );
     } catch (error) {
       last = error;
-      if (!isTransient(error)) break;
+      if (!isOutageOf('host', error)) break;
     }
   }
   throw last;
@@ -87,7 +80,7 @@ async function tryEachAddress(node: Libp2p, options: DialJoinOptions): Promise<U
 
 /** Distinguishes a network problem from a refusal. A member without a valid token closes the connection after the handshake. */
 function explain(cause: unknown, tried: readonly string[], reached: readonly string[]): unknown {
-  if (!(cause instanceof ShoalError) || !isTransient(cause)) return cause;
+  if (!(cause instanceof ShoalError) || !isOutageOf('host', cause)) return cause;
   if (reached.length > 0 && cause.code !== 'host-unreachable') return cause;
   const message =
     reached.length > 0
@@ -95,8 +88,6 @@ function explain(cause: unknown, tried: readonly string[], reached: readonly str
       : msg('recovery.join-unreachable', { addresses: tried.map(endpointInAddress) });
   return new ShoalError('host-unreachable', message, { cause });
 }
-
-const isTransient = (error: unknown): boolean => error instanceof ShoalError && transientCodes.includes(error.code);
 
 /** Requires a peer id in the address. Without it, any server at that address could receive the join secret. */
 function trusted(address: string) {

@@ -51,7 +51,7 @@ export async function openStream(
     return stream;
   } catch (cause) {
     stream?.on('error', () => {}).destroy();
-    if (cancel?.aborted) throw new ShoalError('cancelled', msg('mesh.call-cancelled'), { cause });
+    if (cancel?.aborted) throw new ShoalError('interrupted', msg('mesh.call-cancelled'), { cause });
     if (deadline.aborted) throw new ShoalError('timeout', msg('mesh.call-timed-out', { timeoutMs }), { cause });
     if (cause instanceof ShoalError) throw cause;
     throw new ShoalError('host-unreachable', msg('mesh.connection-closed'), { cause });
@@ -70,7 +70,7 @@ export class StreamServer {
   async serve(stream: Duplex, from: HostId, find: (method: string) => StreamHandler | undefined): Promise<void> {
     stream.on('error', (error) => this.#log.debug({ peer: from, error: String(error) }, 'stream failed'));
     const gone = new AbortController();
-    stream.once('close', () => gone.abort(new ShoalError('cancelled', msg('mesh.caller-disconnected'))));
+    stream.once('close', () => gone.abort(new ShoalError('interrupted', msg('mesh.caller-disconnected'))));
     this.#count(from, 1);
     stream.once('close', () => this.#count(from, -1));
     try {

@@ -26,7 +26,9 @@ const WORKER_CODES =
   `invalid-request forbidden not-found timeout conflict already-exists in-progress precondition-failed too-large
   rate-limited host-unreachable engine-unavailable not-ready not-replicated not-stored unplaceable image-not-found blob-unknown
   quota-exceeded catalog-full upstream-denied upstream-unavailable git-unavailable container-exited container-interrupted
-  container-unhealthy create-failed disk-full cancelled superseded reservation-expired unsupported-format`.split(/\s+/);
+  container-unhealthy create-failed disk-full cancelled interrupted superseded reservation-expired unsupported-format`.split(
+    /\s+/,
+  );
 
 /** Rebuilds a value and validates it. @param known replaces what the worker says about itself */
 export function admit<S extends Type.TSchema>(

@@ -3,7 +3,7 @@ import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { newId, type OperationId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message } from '../../../../protocol/messages/message.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
-import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isSequential, type OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView, DecideContext, Write } from '../../catalog/core/verdict.ts';
 import { timestamp } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
@@ -26,28 +26,21 @@ export const beginOperation = ({ nowMs, rng, actor, acceptedBy }: DecideContext)
 export function endOperation<T extends OperationRecord>(operation: T, problem: Problem | undefined, nowMs: number): T {
   const finishedAt = timestamp({ nowMs });
   if (problem === undefined) return { ...operation, state: 'succeeded', finishedAt };
+  // A sequential operation whose child was superseded has failed.
+  if (problem.code === 'superseded' && !isSequential(operation))
+    return { ...operation, state: 'superseded', finishedAt, problem };
   return { ...operation, state: problem.code === 'cancelled' ? 'cancelled' : 'failed', finishedAt, problem };
 }
 
-/** Returns the write that cancels an operation because another one has replaced it. */
+/** Returns the write that ends an operation because another one has replaced it. */
 export function supersedeOperation(operation: OperationRecord, reason: Message, nowMs: number): Write {
   const ended = endOperation(operation, problemOf('superseded', reason, operation.id), nowMs);
-  return operationWrite({ ...ended, state: 'cancelled' });
+  return operationWrite({ ...ended, state: 'superseded' });
 }
 
 /** After its point of no return, only the undo steps of an operation can be cancelled. */
 export const canCancel = ({ state, isCommitted, problem }: OperationRecord): boolean =>
   state === 'running' && (!isCommitted || problem !== undefined);
-
-/** Errors that say nothing about a request, only about the mesh at this moment. */
-export const transientCodes: readonly ErrorCode[] = [
-  'timeout',
-  'host-unreachable',
-  'not-ready',
-  'not-replicated',
-  'not-stored',
-  'rate-limited',
-];
 
 /** Turns the problem of an operation, or of a step, back into an error. */
 export const errorOf = (problem: Pick<Problem, 'code' | 'detail' | 'codedDetail'>): ShoalError =>

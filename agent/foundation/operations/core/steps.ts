@@ -17,6 +17,11 @@ export type StepPath = readonly StepName[];
 /** The fields of a step to set. Those that are undefined are removed. */
 export type StepChange = { readonly [Field in keyof StepRecord]?: StepRecord[Field] | undefined };
 
+/** A step fails when it has made no progress for this long. */
+export const TIMEOUT_MS = 15 * 60_000;
+/** How long moves, drains and deploys wait for an unreachable host. It covers an outage of 60 s, and the reconnection after it. */
+export const OUTAGE_MS = 90_000;
+
 /** A record that is larger than this has the details of its steps shortened. */
 const CROWDED_BYTES = (limits.recordBytes * 3) / 4;
 const CROWDED_DETAIL_MAX = 100;
@@ -88,7 +93,7 @@ export function showSteps(
       depth: path.length - 1,
       ...step,
       // Another operation has replaced this one.
-      ...(state !== 'running' && isActive(step) && { state: 'cancelled' }),
+      ...(state !== 'running' && isActive(step) && { state: 'interrupted' }),
       ...(step.hostId && { hostName: nameOf(step.hostId) }),
     }),
   );
@@ -103,6 +108,7 @@ export function showSteps(
 function withoutInternals(step: StepRecord) {
   const {
     code: _code,
+    timeoutMs: _timeoutMs,
     isChildCancelled: _child,
     claim: _claim,
     unneeded: _unneeded,

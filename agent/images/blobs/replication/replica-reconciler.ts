@@ -130,7 +130,7 @@ export class ReplicaReconciler {
 
   /** Hands off replicas that exceed a lowered quota. Each is unpinned here once two other hosts have pinned it. */
   async #handOffExcess(): Promise<void> {
-    const { blobs, blobReferences, localIndex, replication, peers } = this.#deps;
+    const { blobs, blobReferences, localIndex } = this.#deps;
     if (localIndex.size === 0) return;
     const { pinnedBytes, quotaBytes } = await blobs.usage();
     let excessBytes = pinnedBytes - (this.#deps.replicaRules?.().budgetedBytes() ?? 0) - quotaBytes * PINNED_SHARE_MAX;
@@ -147,6 +147,12 @@ export class ReplicaReconciler {
       excessBytes -= blob.sizeBytes;
     }
     if (surplus.length === 0) return;
+    await this.#handOff(surplus, WRITE_COPIES);
+  }
+
+  /** Gives replicas to other hosts, and unpins those that at least `copies` of them have pinned. */
+  async #handOff(surplus: readonly SizedBlob[], copies: number): Promise<void> {
+    const { replication, peers } = this.#deps;
     await replication.handOff(surplus);
     const digests = surplus.map(({ digest }) => digest);
     const located = await replication.locate(digests);
@@ -154,7 +160,7 @@ export class ReplicaReconciler {
       (located.get(digest)?.holders ?? []).filter(
         ({ hostId, isPinned }) => isPinned && hostId !== peers.hostId && !peers.isDraining(hostId),
       );
-    await this.#unpin(digests.filter((digest) => pinnedHoldersOf(digest).length >= WRITE_COPIES));
+    await this.#unpin(digests.filter((digest) => pinnedHoldersOf(digest).length >= copies));
   }
 
   /** Uses a timeout, so that a blob whose holders are unreachable does not block the others forever. */
@@ -194,7 +200,7 @@ export class ReplicaReconciler {
 
   /** Unpins the replicas that the bucket replaces. A record is not enough: the bucket must confirm each one now. */
   async #releaseToBucket(digests: readonly Digest[]): Promise<void> {
-    const { blobBucket, replication, clock } = this.#deps;
+    const { blobBucket, replication, clock, peers, localIndex } = this.#deps;
     const mayRelease = (digest: Digest) => blobBucket().mayEvict(digest) && !replication.isLeased(digest);
     // A slow bucket must not delay the repair of replicas.
     const untilMs = clock.monotonicMs() + ROUND_MS;
@@ -204,6 +210,13 @@ export class ReplicaReconciler {
       if ((await blobBucket().confirm(digest)) !== undefined) confirmed.push(digest);
     }
     await this.#unpin(confirmed.filter(mayRelease));
+    if (!peers.isDraining(peers.hostId)) return;
+    // A drain must not wait for a bucket that is down. Another host keeps the replica until the bucket confirms it.
+    const unconfirmed = digests
+      .filter((digest) => mayRelease(digest) && localIndex.isPinned(digest))
+      .slice(0, HANDED_OFF_MAX)
+      .map((digest) => ({ digest, sizeBytes: localIndex.sizeOf(digest) ?? 0 }));
+    if (unconfirmed.length > 0) await this.#handOff(unconfirmed, 1);
   }
 
   async #unpin(digests: readonly Digest[]): Promise<void> {

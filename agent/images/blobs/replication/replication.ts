@@ -19,8 +19,6 @@ import type { LocalBlobIndex } from './local-blob-index.ts';
 export const copyTimeoutMs = (sizeBytes: number): number => keepCall.timeoutMs + Math.ceil(sizeBytes / 125);
 /** How many hosts may be skipped when placing one replica. */
 const SKIPPED_MAX = 8;
-/** Errors that are specific to one host, so another host may succeed. */
-const HOST_SPECIFIC_ERRORS: readonly ErrorCode[] = ['not-stored', 'host-unreachable', 'not-ready'];
 /** Shorter than the duration of a lease. */
 const LEASE_RENEWAL_MS = 30_000;
 /** Long enough to outlast a running sweep, which uses the last-use times from when it started. */
@@ -330,7 +328,7 @@ export class Replication {
         return;
       } catch (error) {
         const [next] = peers.nextFor(digest, passedOver, 1);
-        const isHostSpecific = error instanceof ShoalError && HOST_SPECIFIC_ERRORS.includes(error.code);
+        const isHostSpecific = error instanceof ShoalError && (error.outage === 'host' || error.outage === 'disk');
         if (!isHostSpecific || next === undefined || passed === SKIPPED_MAX) throw error;
         passedOver.push(next);
         asked = next;

@@ -371,7 +371,7 @@ export class Swarm {
   }
 
   #cancel(digest: Digest, download: Download): void {
-    this.#end(digest, download, new ShoalError('cancelled', msg('images.download-cancelled')));
+    this.#end(digest, download, new ShoalError('interrupted', msg('images.download-cancelled')));
   }
 
   #leave(download: Download): void {

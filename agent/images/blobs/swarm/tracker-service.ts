@@ -176,4 +176,4 @@ export class TrackerService {
   }
 }
 
-const cancelled = (): ShoalError => new ShoalError('cancelled', msg('images.download-cancelled'));
+const cancelled = (): ShoalError => new ShoalError('interrupted', msg('images.download-cancelled'));

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Digest } from '../../../../protocol/digest.ts';
-import { type ErrorCode, messageOfError, ShoalError } from '../../../../protocol/errors.ts';
+import { type ErrorCode, isOutageOf, messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
@@ -19,7 +19,6 @@ const STREAMS_MAX = 4;
 /** Counts only attempts that bring no piece. They last until another uplink has taken over. */
 const ATTEMPTS_MAX = 10;
 const RETRY_MS = 2_000;
-const TEMPORARY_ERRORS: readonly ErrorCode[] = ['host-unreachable', 'timeout', 'not-ready', 'rate-limited'];
 
 export interface UplinkClientDeps {
   readonly blobs: Pick<Blobs, 'putPiece'>;
@@ -62,7 +61,7 @@ export class UplinkClient {
         await this.#streams.run(() => this.#read(download, signal), have.count === 1 ? 'small' : '');
       } catch (error) {
         if (have.size > before) attempt = 0;
-        if (!(error instanceof ShoalError && TEMPORARY_ERRORS.includes(error.code))) throw error;
+        if (!(error instanceof ShoalError && (isOutageOf('host', error) || error.outage === 'load'))) throw error;
         const reason = error.codedMessage;
         if (attempt === ATTEMPTS_MAX)
           throw new ShoalError('not-ready', msg('images.uplink-failed', { digest: blob.digest, reason }));

@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
+import { isOutageOf, ShoalError } from '../../../../protocol/errors.ts';
 import { isRepository, upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
@@ -48,8 +48,6 @@ const TAGS_MAX = 32;
 const RETRY_FIRST_MS = 5_000;
 const RETRY_MAX_MS = 10 * 60_000;
 const CHECK_TIMEOUT_MS = 20_000;
-/** After one of these errors, the other tags would fail too. */
-const TARGET_ERRORS: readonly string[] = ['upstream-unavailable', 'upstream-denied', 'timeout'];
 
 interface ReplicatorDeps extends FetchBlobDeps {
   readonly pusher: RegistryPusher;
@@ -171,7 +169,8 @@ export class Replicator implements ReplicationPlatform {
       if (record === undefined || records.get(key)?.id !== record.id || isSuspended(records, record)) return {};
       const error = await this.#attempt(record, copy, signal);
       hasFailed ||= error !== undefined;
-      isTargetDown = TARGET_ERRORS.includes(error?.code ?? '');
+      // The other tags would fail too.
+      isTargetDown = isOutageOf('external', error) || error?.code === 'upstream-denied';
       if (isTargetDown) break;
     }
     if (hasFailed) this.#failures.set(repository, turn + 1);

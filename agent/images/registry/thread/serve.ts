@@ -42,7 +42,7 @@ export function serve<T extends object>(port: MessagePort, target: T, methods: r
   });
   port.once('close', () => {
     for (const controller of running.values())
-      controller.abort(new ShoalError('cancelled', msg('registry.call-cancelled')));
+      controller.abort(new ShoalError('interrupted', msg('registry.call-cancelled')));
     running.clear();
   });
 }
@@ -65,7 +65,7 @@ function invoke(
 /** Logs an unexpected error here, where its stack is available. The caller receives only `internal`. */
 function packOrLog(error: unknown, signal: AbortSignal, method: string, log: Log): SentError {
   if (isShoalError(error)) return pack(error);
-  if (signal.aborted) return pack(new ShoalError('cancelled', msg('registry.call-cancelled')));
+  if (signal.aborted) return pack(new ShoalError('interrupted', msg('registry.call-cancelled')));
   log.error({ error, method }, 'A call from the other thread failed');
   return pack(new ShoalError('internal', msg('registry.call-failed', { method })));
 }

@@ -20,7 +20,7 @@ export function tokenFailure(status: number, resource: string): ShoalError {
 export const invalidResponse = (message: Message): ShoalError => new ShoalError('upstream-unavailable', message);
 
 export const cancelled = (resource: string): ShoalError =>
-  new ShoalError('cancelled', msg('registry.upstream-cancelled', { resource }));
+  new ShoalError('interrupted', msg('registry.upstream-cancelled', { resource }));
 
 export const timedOut = (resource: string, timeoutMs: number): ShoalError =>
   new ShoalError('timeout', msg('registry.upstream-timeout', { resource, seconds: Math.round(timeoutMs / 1_000) }));

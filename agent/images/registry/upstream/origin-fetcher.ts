@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Readable } from 'node:stream';
-import { ShoalError } from '../../../../protocol/errors.ts';
+import { isOutageOf, ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
@@ -73,7 +73,7 @@ export class OriginFetcher {
           failingSinceMs = undefined;
           this.#down.delete(url);
         }
-        if (!isTransient(error)) throw error;
+        if (!isWorthRetrying(error)) throw error;
         failingSinceMs ??= clock.monotonicMs();
         const isOver = retries >= RETRIES_MAX || clock.monotonicMs() - failingSinceMs >= RETRYING_MS;
         if (isOver || this.#isDown(url)) {
@@ -196,10 +196,10 @@ class PieceBuffer {
 }
 
 /** Returns whether a retry might succeed. A host with an offline hint is expected to stay offline until a user acts. */
-const isTransient = (error: unknown): boolean =>
+const isWorthRetrying = (error: unknown): boolean =>
   error instanceof ShoalError &&
   error.codedMessage.code !== 'registry.upstream-offline' &&
-  (error.code === 'upstream-unavailable' || error.code === 'timeout');
+  isOutageOf('external', error);
 
 function runsOf(pieces: readonly number[]): Run[] {
   const runs: { next: number; last: number }[] = [];

@@ -234,4 +234,4 @@ const nameOf = (url: string, repository: string, reference: string): string =>
 
 const sha256 = (bytes: Uint8Array): Digest => `sha256:${createHash('sha256').update(bytes).digest('hex')}` as Digest;
 
-const cancelled = () => new ShoalError('cancelled', msg('registry.call-cancelled'));
+const cancelled = () => new ShoalError('interrupted', msg('registry.call-cancelled'));

@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
+import { isUnanswered, ShoalError } from '../../../../protocol/errors.ts';
 import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { encodePacket, PacketReader, type Reply, replies, requests, statuses, VERSION_PACKET } from './packets.ts';
 import type { SftpSession } from './sftp-session.ts';
@@ -8,9 +8,6 @@ const PACKET_BYTES_MAX = 256 * 1024;
 /** The type and the id. */
 const HEADER_BYTES = 5;
 
-/** After these errors, the connection to the container is closed. */
-const fatalCodes: readonly string[] = ['host-unreachable', 'engine-unavailable', 'timeout', 'too-large'];
-
 export interface SftpChannel {
   readonly input: AsyncIterable<Uint8Array>;
   write(packet: Buffer): Promise<void>;
@@ -19,11 +16,15 @@ export interface SftpChannel {
 }
 
 /** Serves requests one at a time, until the client ends its input or breaks the framing. @throws ShoalError if the container is lost */
+/** Checks whether an error has closed the connection to the container. */
+const isConnectionClosed = (error: ShoalError): boolean =>
+  isUnanswered(error) || error.outage === 'docker' || error.code === 'too-large';
+
 export async function serveSftp(channel: SftpChannel, session: SftpSession): Promise<void> {
   let lastWarned: unknown;
   const failureOf = async (error: unknown, type: number): Promise<Reply> => {
     if (error instanceof RangeError) return replies.status(statuses.badMessage);
-    if (!(error instanceof ShoalError) || fatalCodes.includes(error.code)) throw error;
+    if (!(error instanceof ShoalError) || isConnectionClosed(error)) throw error;
     if (error.code === 'not-found') return replies.status(statuses.noSuchFile, error.message);
     if (error.code === 'forbidden') return replies.status(statuses.denied, error.message);
     // OpenSSH prints only "Failure" for this status. It expects `mkdir` to fail if the directory exists.

@@ -61,7 +61,7 @@ export class AccessSource {
    * @throws ShoalError rate-limited, not-stored
    */
   read(request: AccessLogRequest, signal: AbortSignal): AsyncIterable<Records> {
-    if (signal.aborted) throw new ShoalError('cancelled', msg('logs.request-cancelled'));
+    if (signal.aborted) throw new ShoalError('interrupted', msg('logs.request-cancelled'));
     this.#readers.takeUntil(signal, request.tenant);
     return this.#records(request, signal);
   }

@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
+import { isTemporary, ShoalError } from '../../../../protocol/errors.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
@@ -8,13 +8,13 @@ import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
 import type { StepOptions } from '../../../foundation/operations/steps.ts';
-import { NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { LONG_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { isOfHead } from '../../deploys/core/history.ts';
 import { deployIdOf, holdOf, pushesOf } from '../../deploys/core/push-states.ts';
 import { isOutage } from '../core/is-outage.ts';
 import { pushActor } from './core/push-rights.ts';
-import { OUTAGE_CODES, pushOperation, shortCommit } from './core/pushes.ts';
+import { pushOperation, shortCommit } from './core/pushes.ts';
 import type { GitStacksDeps } from './deps.ts';
 import { PushSteps } from './push-steps.ts';
 import { connectedStack } from './repository.ts';
@@ -80,10 +80,10 @@ function stepNamer(commit: string) {
 function duringOutages(clock: Clock): StepOptions {
   let firstFailureMs: number | undefined;
   return {
-    ...NO_TIMEOUT,
+    ...LONG_TIMEOUT,
     retry(error, attempt) {
       firstFailureMs ??= clock.monotonicMs();
-      const isDue = OUTAGE_CODES.has(error.code) && clock.monotonicMs() - firstFailureMs <= RETRY_FOR_MS;
+      const isDue = isTemporary(error) && clock.monotonicMs() - firstFailureMs <= RETRY_FOR_MS;
       return isDue ? backoffMs(attempt, FIRST_RETRY_MS, RETRY.maxMs) : undefined;
     },
   };

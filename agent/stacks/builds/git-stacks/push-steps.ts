@@ -9,7 +9,7 @@ import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts'
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import type { Op } from '../../../foundation/operations/op.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
-import { failureOf, NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { runningRestoreOf } from '../../../workloads/apps/core/restore-holds.ts';
 import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
@@ -62,7 +62,11 @@ export class PushSteps {
       if (isRestoreWaiting(records)) return msg('backups.waiting');
       return outsidePauseOf(records) && msg('offsite-restore.paused');
     };
-    await step.wait(restorePause, () => restorePause() === undefined, NO_TIMEOUT);
+    await step.wait(
+      () => restorePause() ?? msg('backups.waiting'),
+      () => restorePause() === undefined,
+      LONG_TIMEOUT,
+    );
     const gitStack = connectedStack(records, this.#stack);
     const push = this.#push;
     if (push === undefined) throw new ShoalError('not-found', msg('pushes.not-connected', { stack: this.#stack }));
@@ -90,13 +94,13 @@ export class PushSteps {
       return running().length === 0;
     };
     const what = () => msg('pushes.building', { services: running().flatMap(({ services }) => services) });
-    await step.wait(what, haveEnded, NO_TIMEOUT);
+    await step.wait(what, haveEnded, LONG_TIMEOUT);
   }
 
   /** Waits until no operation runs on the stack, such as the deploy of an earlier push. */
   async waitForStack(step: StepScope): Promise<void> {
     const what = () => msg('pushes.after-operation', { id: this.#runningId ?? '' });
-    await step.wait(what, () => this.#runningId === undefined, NO_TIMEOUT);
+    await step.wait(what, () => this.#runningId === undefined, LONG_TIMEOUT);
   }
 
   /** Pauses the push until a member confirms its plan. */

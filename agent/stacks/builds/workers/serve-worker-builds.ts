@@ -25,7 +25,7 @@ export function serveWorkerBuilds(deps: BuildsDeps): void {
 
 async function* run(deps: BuildsDeps, claim: RequestOf<typeof runStream>, stream: Duplex, signal: AbortSignal) {
   const free = deps.claimReservation(claim.reservationId, claim.claimId);
-  if (free === undefined) throw new ShoalError('cancelled', msg('builds.stopped'));
+  if (free === undefined) throw new ShoalError('interrupted', msg('builds.stopped'));
   const log = new PassThrough();
   const onLog = (text: string) => {
     if (log.writable && log.writableLength < UNSENT_LOG_BYTES) log.write(encodeMessage({ log: text }));

@@ -61,7 +61,7 @@ function withState(view: CatalogView, stored: DeployRecord): DeployRecord {
   });
   const { state, problem } = operation;
   if (state === 'succeeded') return inState(state);
-  if (state === 'cancelled' && problem?.code === 'superseded') return inState('superseded', problem);
+  if (state === 'superseded' && problem !== undefined) return inState('superseded', problem);
   if (state !== 'running') return inState('failed', problem);
   if (operationId !== undefined || operation.kind !== 'push') return inState('deploying');
   const progress = progressOf(operation);

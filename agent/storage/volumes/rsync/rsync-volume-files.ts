@@ -2,7 +2,7 @@ import { lstat, stat, statfs } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
+import { isTemporary, messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { SeedEntry } from '../../../../protocol/schemas/storage/seed.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
@@ -30,7 +30,7 @@ import { TransferClient } from './transfer-client.ts';
 import type { TransferAddress } from './transfer-server.ts';
 import { TransferServer } from './transfer-server.ts';
 
-const PORT_ERRORS = ['not-found', 'disk-full', 'host-unreachable', 'timeout', 'invalid-request', 'not-ready'];
+const PORT_ERRORS = ['not-found', 'disk-full', 'invalid-request'];
 
 const BUFFERED_BYTES_MAX = 512 * 1024;
 
@@ -290,7 +290,7 @@ const translating = <T>(signal: AbortSignal, work: () => Promise<T>): Promise<T>
   work().catch((error: unknown) => Promise.reject(translate(error, signal)));
 
 function translate(cause: unknown, signal: AbortSignal): ShoalError {
-  if (signal.aborted) return new ShoalError('cancelled', msg('volume-files.cancelled'));
-  if (cause instanceof ShoalError && PORT_ERRORS.includes(cause.code)) return cause;
+  if (signal.aborted) return new ShoalError('interrupted', msg('volume-files.cancelled'));
+  if (cause instanceof ShoalError && (isTemporary(cause) || PORT_ERRORS.includes(cause.code))) return cause;
   return new ShoalError('not-ready', msg('volume-files.failed', { reason: messageOfError(cause) }), { cause });
 }

@@ -146,7 +146,8 @@ export class DeploymentDriver {
     if (operation.cancelRequested === true) return this.#cancel(state, operation);
     const timeout = this.#timer.check(state, operation);
     if (timeout === undefined) return false;
-    await this.#deps.operations.fail(state.app, operation, timeout);
+    if (state.activeRollout === undefined) await this.#deps.operations.fail(state.app, operation, timeout);
+    else await this.#rollout.abort(state.activeRollout, timeout);
     return true;
   }
 

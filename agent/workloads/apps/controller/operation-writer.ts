@@ -101,11 +101,11 @@ export class OperationWriter {
     });
   }
 
-  /** Cancels the operations of an app whose stack is stopped, and ends its probation. A rollout goes back to its origin. */
+  /** Supersedes the operations of an app whose stack is stopped, and ends its probation. A rollout goes back to its origin. */
   async interrupt(app: App, deployments: readonly Deployment[]): Promise<void> {
     for (const deployment of deployments) {
       const operation = this.running(deployment.operationId);
-      const problem = problemOf('cancelled', msg('stopped-stacks.interrupted'), deployment.operationId);
+      const problem = problemOf('superseded', msg('stopped-stacks.interrupted'), deployment.operationId);
       if (operation !== undefined) await this.#finish(app, operation, problem, () => []);
       if (isRolling(deployment)) await this.endOrphan(app, deployment);
       if (deployment.probation) await this.changeDeployment(app, deployment, ({ probation: _, ...rest }) => rest);

@@ -1,9 +1,11 @@
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import { isDown } from '../../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
+import { OUTAGE_MS } from '../../../foundation/operations/core/steps.ts';
 import type { AuctionOutcome } from '../../placement/core/auction-types.ts';
 import type { PlaceAction, Plan } from '../core/deploy/plan-types.ts';
 import { refusalMessage } from '../core/messages.ts';
@@ -23,15 +25,17 @@ import type { Stuck } from './stuck-reporter.ts';
  *
  * 1. A replica of a global app can run on one host only. That host is skipped, unless stopping its old container first would help.
  * 2. If old containers block their own replacements, they stop first from then on. For example, they hold a host port.
- * 3. An operation that needs the replicas fails, unless the refusals may be temporary. A rollout reverts or pauses instead.
+ * 3. An operation that needs the replicas fails, unless the refusals may be temporary, as when a host has only just gone down.
+ *    A rollout reverts or pauses instead.
  * 4. Otherwise the placement is retried with a backoff. If no operation waits for it, an event reports each new reason once.
  */
 
 /** Events are cut to this length, so a difference beyond it is not worth a new event. */
 const EVENT_LENGTH_MAX = 2_048;
+const OUTAGE_RECHECK_MS = 3_000;
 
 interface UnplacedHandlerDeps extends StepContext {
-  readonly view: Pick<MeshView, 'conditions'>;
+  readonly view: Pick<MeshView, 'conditions' | 'effectiveStatusOf'>;
   readonly operations: OperationWriter;
   readonly rollout: Pick<RolloutDriver, 'unplaced' | 'stopsFirst'>;
   readonly roster: Pick<RosterDriver, 'skip'>;
@@ -56,6 +60,10 @@ export class UnplacedHandler {
     const { deployment, operation, activeRollout } = state;
     if (action.hosts !== undefined) return this.#handlePinned(state, action, outcome);
     if (action.isReplacement) this.#reportStuck(state, outcome);
+    if (this.#awaitsHost(state, outcome)) {
+      this.#deps.requeueAfter(OUTAGE_RECHECK_MS);
+      return false;
+    }
     const countsAgainstVersion = action.version === deployment.version && !this.#areOnlyMoving(state, outcome);
     if (countsAgainstVersion && (await this.#stopFirstOrGiveUp(state, action, plan, outcome))) return true;
     const lacksRequestedReplicas = operation !== undefined && activeRollout === undefined && !action.isReplacement;
@@ -70,6 +78,15 @@ export class UnplacedHandler {
   /** Checks whether old containers must stop first, because their replacements do not fit beside them. */
   stopsOldFirst({ operationId }: Deployment): boolean {
     return this.#stopFirstOperationId === operationId;
+  }
+
+  /** Checks whether an operation should wait for a host that has refused because it, or its Docker engine, has just gone down. */
+  #awaitsHost(state: DeploymentState, { refusals }: AuctionOutcome): boolean {
+    if (state.operation === undefined || canStopOldFirst(state, refusals)) return false;
+    return refusals.some(({ hostId, rule }) => {
+      const { hostStatus, hostLostMs } = this.#deps.view.effectiveStatusOf(hostId);
+      return (rule === 'engine-unreachable' || isDown(hostStatus)) && hostLostMs < OUTAGE_MS;
+    });
   }
 
   /** Skips the hosts that refused their replica of a global app, unless stopping the old containers first would help. */

@@ -99,6 +99,9 @@ function holdOfRollout(app: string, { phase, paused, openedAt }: RolloutView): A
     return {
       ...toDetail(msg('apps.waiting-for-resume', { app, reason: fromDetail(paused) }), STEP_DETAIL_MAX),
       since: paused.at,
+      isForUser: true,
     };
-  return phase === 'holding' ? { ...toDetail(msg('apps.waiting-for-continue', { app })), since: openedAt } : undefined;
+  return phase === 'holding'
+    ? { ...toDetail(msg('apps.waiting-for-continue', { app })), since: openedAt, isForUser: true }
+    : undefined;
 }

@@ -139,6 +139,7 @@ function progress(
     }
     case 'failed':
     case 'cancelled':
+    case 'superseded':
       return { steps: failedSteps(record, nameOf), done: 0, total: wanted + (record.toRemove ?? 0) };
     default:
       return assertNever(record.state);

@@ -13,7 +13,7 @@ import { OperationTable } from './operation-table.tsx';
 /** The filter offers the kinds that have a label. */
 const labels = (Object.keys(en) as MessageKey[]).filter((key) => key.startsWith('kind.'));
 const kindOf = (label: MessageKey) => label.slice('kind.'.length) as Operation['kind'];
-const states = ['running', 'succeeded', 'failed', 'cancelled'] as const;
+const states = ['running', 'succeeded', 'failed', 'cancelled', 'superseded'] as const;
 
 /** Only this many of the newest operations are listed. */
 const SHOWN = 200;

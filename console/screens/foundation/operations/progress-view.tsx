@@ -143,8 +143,9 @@ function Failure({ retryLink, ...props }: Props & { readonly retryLink: string |
       )}
     </div>
   );
-  if (problem && operation?.state !== 'cancelled') return <ProblemBox problem={problem}>{next}</ProblemBox>;
-  if (detailText(problem ?? push) === '' && operation?.state !== 'cancelled') return null;
+  const isStopped = operation?.state === 'cancelled' || operation?.state === 'superseded';
+  if (problem && !isStopped) return <ProblemBox problem={problem}>{next}</ProblemBox>;
+  if (detailText(problem ?? push) === '' && !isStopped) return null;
   return (
     <div class={push?.state === 'failed' && !problem ? 'problem' : 'note'} role="status">
       <div class="grow">

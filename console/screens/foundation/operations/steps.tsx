@@ -1,11 +1,11 @@
-import type { StepRow } from '../../../../protocol/foundation/step-rows.ts';
+import type { Hold as HoldFields, StepRow } from '../../../../protocol/foundation/step-rows.ts';
 import { holdOf, stepRows } from '../../../../protocol/foundation/step-rows.ts';
-import type { Detail } from '../../../../protocol/messages/message.ts';
 import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
+import { formatDateTime } from '../../../format/time.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { linkTo } from '../../../store/link.ts';
-import { detailText, t } from '../../../text/text.ts';
+import { detailText, language, t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { MessageText } from '../../../ui/message-text.tsx';
 import { Progress } from '../../../ui/meter.tsx';
@@ -22,6 +22,7 @@ const tones: Readonly<Record<StepRow['state'], Tone>> = {
   skipped: 'idle',
   failed: 'bad',
   cancelled: 'idle',
+  interrupted: 'idle',
 };
 
 /** Lists the steps of any operation and of its running children, and says what holds it up. */
@@ -29,7 +30,9 @@ export function Steps({ operation }: { readonly operation: Operation }) {
   const rows = stepRows(operation);
   const hold = holdOf(operation, rows);
   // A rollout has a panel that says so, and a child has its row.
-  const isShown = 'rollout' in operation || rows.some(({ child }) => child && child.waiting?.detail === hold?.detail);
+  const isShown =
+    ('rollout' in operation && hold?.until === undefined) ||
+    rows.some(({ child }) => child && child.waiting?.detail === hold?.detail);
   return (
     <>
       {hold && !isShown && (
@@ -46,15 +49,17 @@ export function Steps({ operation }: { readonly operation: Operation }) {
   );
 }
 
-/** Says for what something waits, and since when. */
-export const Hold = ({ of }: { readonly of: Partial<Detail> & { readonly since?: string } }) => (
+/** Says for what something waits, since when, and until when. */
+export const Hold = ({ of }: { readonly of: Partial<HoldFields> }) => (
   <>
+    {of.silentHosts && `${t('operation.silentHosts', { hosts: of.silentHosts.join(', ') })} · `}
     <MessageText of={of} />{' '}
     {of.since && (
       <>
         · <Age at={of.since} />
       </>
     )}
+    {of.until && ` · ${t('operation.until', { time: formatDateTime(of.until, language.value) })}`}
   </>
 );
 

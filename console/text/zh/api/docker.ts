@@ -1,7 +1,7 @@
 import type { docker as english } from '../../../../protocol/messages/docker.ts';
 
 export const docker: Record<keyof typeof english, string> = {
-  'docker.call-cancelled': '对 Docker 的调用已取消。',
+  'docker.call-cancelled': '对 Docker 的调用已中断。',
   'docker.timeout': 'Docker 在 {seconds} 秒内没有响应。',
   'docker.event-stream-ended': 'Docker 关闭了事件流。',
   'docker.pull-stalled': '拉取 {reference} 长时间没有进展，已超时。',

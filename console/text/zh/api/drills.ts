@@ -1,4 +1,5 @@
 export const drills = {
+  'drills.interrupted': '演练已停止，因为网格正在恢复，或该堆栈已无法演练。',
   'drills.too-often': '定时演练必须至少间隔一小时，因为每次都会下载堆栈的全部数据。',
   'drills.partial': '备份不完整，缺少：{names}。查看原因：shoal backup show {backup}',
   'drills.not-backed-up':

@@ -70,7 +70,7 @@ export const images: Record<keyof typeof english, string> = {
   'images.blob-evicted': 'blob {digest} 在固定之前已从该主机移除。',
   'images.no-space-for-blob': '此主机没有足够的磁盘空间存放 {digest}。',
   'images.peer-blob-corrupt': '其他主机发送的数据与摘要 {digest} 不符，正在重新下载。',
-  'images.download-cancelled': '下载已取消，因为已没有客户端需要它。',
+  'images.download-cancelled': '下载已停止，因为不再有客户端需要它。',
   'images.agent-stopping': '代理正在停止。',
   'images.catalog-not-synced': '此主机尚未同步目录。请稍后重试。',
   'images.hosts-and-cluster': '请指定主机或集群，不能同时指定两者。',

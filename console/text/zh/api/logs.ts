@@ -3,7 +3,7 @@ import type { logs as english } from '../../../../protocol/messages/logs.ts';
 export const logs: Record<keyof typeof english, string> = {
   'logs.app-not-found': '应用“{app}”不存在。',
   'logs.container-gone': '该容器已不在此主机上。',
-  'logs.request-cancelled': '日志请求已取消。',
+  'logs.request-cancelled': '日志请求已中断。',
   'logs.read-failed': '发生意外错误，无法读取日志。',
   'logs.connection-lost': '与该主机或其 Docker 引擎的连接已断开。请用 `shoal doctor` 检查。',
   'logs.invalid-stream': '主机发送了无效数据，无法读取日志。',

@@ -15,7 +15,7 @@ export const mesh: Record<keyof typeof english, string> = {
   'mesh.response-malformed': '无法解码该主机的响应。',
   'mesh.unknown-method': '该主机不支持此请求。请检查其代理版本。',
   'mesh.unknown-stream': '该主机不支持此类数据流。请检查其代理版本。',
-  'mesh.call-cancelled': '请求已取消。',
+  'mesh.call-cancelled': '主机响应之前，请求已中断。',
   'mesh.caller-disconnected': '发起请求的主机已断开连接。',
   'mesh.call-timed-out': '该主机在 {timeoutMs} 毫秒内没有响应。',
   'mesh.host-timed-out': '{host} 在{activity}时超过 {seconds} 秒没有响应。请用 `shoal doctor` 检查该主机，然后重试。',

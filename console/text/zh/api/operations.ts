@@ -1,6 +1,21 @@
 import type { operations as english } from '../../../../protocol/messages/operations.ts';
 
 export const operations: Record<keyof typeof english, string> = {
+  'operations.containers-late': '仍在等待 {names}。',
+  'operations.containers-silent': '{names} 所在的主机没有响应。',
+  'operations.waiting-for-release-command': '正在等待发布命令结束',
+  'operations.waiting-for-run': '正在等待 {app} 的运行结束',
+  'operations.waiting-for-steward': '正在等待其管理成员 {host} 继续',
+  'operations.waiting-for-auction': '正在等待主机在竞价中接受 {step}',
+  'operations.waiting-for-step-on': '正在等待 {host} 上的“{step}”',
+  'operations.waiting-for-step': '正在等待“{step}”',
+  'operations.silent-hosts': '{hosts} 没有响应。',
+  'operations.ended-by-restore': '网格恢复已结束此操作。',
+  'operations.was-superseded': '{operation} 已被取代',
+  'operations.already-superseded': '操作 {id} 已被取代。',
+  'operations.task-abandoned': '工作已停止，因为其操作已结束，或其管理成员不再询问它。',
+  'operations.no-longer-needed': '工作已不再需要，因此已停止。',
+  'operations.agent-stopping': '代理正在停止，工作已中断。',
   'operations.not-found': '操作 {id} 不存在。',
   'operations.locked': '操作 {id}（{title}）仍在运行。请用 `shoal op watch {id}` 等待它结束。',
   'operations.committed': '操作 {id} 已过了可撤销的阶段，无法取消。请用 `shoal op watch {id}` 等待它结束。',

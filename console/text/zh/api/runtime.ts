@@ -115,7 +115,7 @@ export const runtime: Record<keyof typeof english, string> = {
   'runtime.host-left': '容器所在的主机 {host} 已关机，无法访问该容器。未做任何更改。',
   'runtime.kill-needs-engine': '{host} 上的 Docker 无响应，无法强制终止容器。请检查该主机的 Docker 服务。',
   'runtime.containers-unknown': 'Docker 无响应，无法获知 {host} 上的容器。请检查该主机的 Docker 服务。',
-  'runtime.fetch-cancelled': '容器正在删除，拉取已取消。',
+  'runtime.fetch-cancelled': '容器正在被移除，拉取已停止。',
   'runtime.award-mismatch': '授标与任何有效的预留都不匹配。',
   'runtime.queue-full': '等待中的请求过多，请稍后重试。',
   'runtime.check-no-address': '容器没有网络地址',

@@ -1,6 +1,7 @@
 import type { steps as english } from '../../../../protocol/messages/steps.ts';
 
 export const steps: Record<keyof typeof english, string> = {
+  'steps.wait-for-hosts': '等待可以重新开始迁移到 {name}',
   'steps.back-up-catalog': '备份目录、主机路径和镜像',
   'steps.back-up-stack': '备份卷和定义',
   'steps.back-up-stacks': '备份卷',

@@ -8,7 +8,7 @@ export const volumeFiles = {
   'volume-files.copy-no-space': '磁盘即将写满，因此已删除该卷的临时副本。请释放其主机上的空间。',
   'volume-files.bad-archive': '归档已损坏或不安全：{reason}',
   'volume-files.failed': '无法读写卷中的文件：{reason}',
-  'volume-files.cancelled': '卷的复制已取消。',
+  'volume-files.cancelled': '卷的复制已中断。',
   'volume-files.bad-ticket': '目标主机返回了无效的响应。请检查两台主机的版本是否相同。',
   'volume-files.listen-failed': '无法监听卷传输（{reason}）。请将 SHOAL_VOLUMES_LISTEN 设为空闲端口。',
   'volume-files.unreachable': '无法连接目标主机 {address}（{reason}）。请在主机之间放行 TCP 端口 {port}。',

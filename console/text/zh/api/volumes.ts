@@ -105,7 +105,7 @@ export const volumes = {
   'volumes.host-cut-off': '{host} 的隧道无法连通任何其他主机。请运行 `shoal doctor` 检查，或选择其他主机。',
   'volumes.host-cordoned': '{host} 已被封锁。请解除封锁或选择其他主机。',
   'volumes.unfit': '{app} 无法在 {host} 上运行：{reason}',
-  'volumes.timed-out': '已超时',
+  'volumes.timed-out': '{duration} 后超时（{what}）',
   'volumes.start-refused': 'Docker 拒绝启动容器；请查看应用的事件',
   'volumes.not-started': '应用未能在 {host} 上启动，卷保留在原主机：{reason}',
   'volumes.not-healthy': '卷现已位于 {host}，旧副本已保留，但应用未在该主机上恢复健康：{reason}',

@@ -56,7 +56,7 @@ describe('pulls by a real engine', () => {
     const image = await registry(5_003, 3_000_000, 1_000);
     const caller = new AbortController();
     const pull = engine.pull(image, ({ bytes }) => bytes > 0 && caller.abort(), caller.signal);
-    await expect(pull).rejects.toMatchObject({ code: 'cancelled' });
+    await expect(pull).rejects.toMatchObject({ code: 'interrupted' });
     expect(await engine.findImage(image, neverAborted)).toBeUndefined();
   });
 });

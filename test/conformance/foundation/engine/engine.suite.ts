@@ -333,9 +333,9 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
 
     it('cancels an aborted call, and ends an aborted stream without an error', async () => {
       const gone = AbortSignal.abort();
-      await expect(act(subject.engine.list(gone))).rejects.toMatchObject({ code: 'cancelled' });
+      await expect(act(subject.engine.list(gone))).rejects.toMatchObject({ code: 'interrupted' });
       await expect(act(subject.engine.create(describeContainer('true'), gone))).rejects.toMatchObject({
-        code: 'cancelled',
+        code: 'interrupted',
       });
       const { close } = await listen();
       await close();

@@ -98,7 +98,7 @@ describe.each([
     const signals = hang();
     const cancel = new AbortController();
     const call = a.transport.call(b.hostId, 'hang', empty, { ...options, signal: cancel.signal });
-    const outcome = expect(call).rejects.toMatchObject({ code: 'cancelled' });
+    const outcome = expect(call).rejects.toMatchObject({ code: 'interrupted' });
     await eventually(() => signals.length === 1, 'the handler runs');
     cancel.abort();
     await outcome;

@@ -170,7 +170,7 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
       const fetching = receiver.blobs.fetchOrigin(fromOrigin(blob, [0]), () => {}, never);
       await expect(fetching).rejects.toMatchObject({ code: 'not-found' });
       const cancelled = receiver.blobs.fetchOrigin(fromOrigin(blob, [0]), () => {}, AbortSignal.abort());
-      await expect(cancelled).rejects.toMatchObject({ code: 'cancelled' });
+      await expect(cancelled).rejects.toMatchObject({ code: 'interrupted' });
     });
 
     it('resolves tags and fetches manifests from upstreams', async () => {

@@ -149,7 +149,7 @@ describe('calls between threads', () => {
     await expect(waiting).resolves.toBe('cancelled');
     expect(target.cancelled).toMatchObject([{ code: 'superseded' }]);
     await expect(remote.wait(AbortSignal.abort())).resolves.toBe('cancelled');
-    expect(target.cancelled[1]).toMatchObject({ code: 'cancelled' });
+    expect(target.cancelled[1]).toMatchObject({ code: 'interrupted' });
   });
 
   it('release the signal when they return, unless they are lasting', async () => {

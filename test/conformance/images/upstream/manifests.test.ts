@@ -219,8 +219,8 @@ describe('upstream manifests', () => {
     const got = client().manifest(at(slow), 'a', 'b', cancel.signal);
     await waitFor('the request', () => slow.asked.length === 1);
     cancel.abort();
-    await expect(got).rejects.toMatchObject({ code: 'cancelled' });
-    await expect(client().resolve(at(slow), 'a', 'b', cancel.signal)).rejects.toMatchObject({ code: 'cancelled' });
+    await expect(got).rejects.toMatchObject({ code: 'interrupted' });
+    await expect(client().resolve(at(slow), 'a', 'b', cancel.signal)).rejects.toMatchObject({ code: 'interrupted' });
   });
 
   it.each(['../../etc', 'A', 'a//b', 'a?x=1', ''])('are not requested for the invalid name %j', async (name) => {

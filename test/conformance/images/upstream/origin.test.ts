@@ -271,7 +271,7 @@ describe('an upstream blob', () => {
     await waitFor('the first piece', () => to.got.size === 1);
     await waitFor('the pause', () => clock.pending === 1);
     cancel.abort();
-    expect(await got).toMatchObject({ code: 'cancelled' });
+    expect(await got).toMatchObject({ code: 'interrupted' });
     const hung = await registry((_request, response) => {
       response.writeHead(200, { 'content-length': to.bytes.length }).write('x');
     });
@@ -279,7 +279,7 @@ describe('an upstream blob', () => {
     const second = to.fetch(hung, undefined, again.signal).catch((error: unknown) => error);
     await waitFor('the request', () => hung.asked.length === 1);
     again.abort();
-    expect(await second).toMatchObject({ code: 'cancelled' });
+    expect(await second).toMatchObject({ code: 'interrupted' });
     expect(clock.pending).toBe(0);
   });
 

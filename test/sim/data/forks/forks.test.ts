@@ -149,7 +149,10 @@ describe('a fork that cannot be finished', () => {
       await shop.reaches(id, 'restore');
       const cancel = shop.platform().cancellationOf(id);
       await shop.problemOf(await shop.begin(action === 'removed' ? remove : cancel));
-      expect([shop.platform().operation(id)?.state, shop.leftovers()]).toEqual(['cancelled', []]);
+      expect([shop.platform().operation(id)?.state, shop.leftovers()]).toEqual([
+        action === 'cancelled' ? action : 'superseded',
+        [],
+      ]);
     }),
   );
 

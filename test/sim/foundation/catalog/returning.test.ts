@@ -22,7 +22,7 @@ const containersOn = (mesh: MemoryMesh, numbers: readonly number[]) =>
   );
 
 describe('after a partition', () => {
-  it('every operation ends, and one that was superseded stays cancelled, whichever host was cut off', () =>
+  it('every operation ends, and one that was superseded stays so, whichever host was cut off', () =>
     onMesh(hosts, async (mesh) => {
       const apps = ['a', 'b', 'c', 'd'];
       for (const app of apps) await deployed(mesh, 1, deployOf(app, 1));
@@ -33,7 +33,7 @@ describe('after a partition', () => {
         mesh.partition([cut], othersOf(cut));
         await mesh.settle(Promise.all(apps.map((app) => mesh.begin(via, scaleOf(app, 1)))));
         const ids = first.flatMap(({ operationId }) => operationId ?? []);
-        superseded.push(...ids.filter((id) => mesh.host(via).platform.operation(id)?.state === 'cancelled'));
+        superseded.push(...ids.filter((id) => mesh.host(via).platform.operation(id)?.state === 'superseded'));
         await mesh.advance(10_000);
         mesh.heal();
         await mesh.advance(4_000);
@@ -41,7 +41,7 @@ describe('after a partition', () => {
         await mesh.until('the end of all operations', isIdle);
       }
       expect(superseded.length).toBeGreaterThan(0);
-      for (const id of superseded) expect(statesOf(mesh, id)).toEqual(['cancelled', 'cancelled', 'cancelled']);
+      for (const id of superseded) expect(statesOf(mesh, id)).toEqual(['superseded', 'superseded', 'superseded']);
       for (const app of apps) await settledAt(mesh, app, 1);
     }));
 
@@ -99,7 +99,7 @@ describe('after a partition', () => {
       mesh.partition([cut], othersOf(cut));
       expect(await mesh.finished(viaOther(cut), id)).toMatchObject({ state: 'succeeded' });
       await mesh.cancel(cut, id);
-      expect(await mesh.finished(cut, id, 120_000)).toMatchObject({ state: 'cancelled' });
+      expect(await mesh.finished(cut, id, 120_000)).toMatchObject({ state: 'superseded' });
       mesh.heal();
       await mesh.advance(20_000);
       expect(statesOf(mesh, id)).toEqual(['succeeded', 'succeeded', 'succeeded']);
@@ -119,7 +119,7 @@ describe('after a partition', () => {
       for (let count = 0; count < 30; count++)
         await mesh.settle(catalog.commit(catalog.draft([{ key, value: catalog.get(key)?.value }])));
       mesh.heal();
-      expect(await mesh.finished(viaOther(cut), id)).toMatchObject({ state: 'cancelled' });
+      expect(await mesh.finished(viaOther(cut), id)).toMatchObject({ state: 'superseded' });
     }));
 });
 

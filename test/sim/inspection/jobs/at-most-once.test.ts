@@ -154,7 +154,7 @@ it('ends the operations of all waiting runs of a job that another job of its nam
     await mesh.advance(10_000);
     for (const id of ids)
       expect(await mesh.finished(3, id, 150_000)).toMatchObject({
-        state: 'cancelled',
+        state: 'superseded',
         problem: { code: 'superseded' },
       });
   }));

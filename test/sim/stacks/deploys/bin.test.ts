@@ -53,7 +53,7 @@ it(
     const id = await begin(mesh, 1, await stack.commandOf({ web: 'image: "other:1"' }));
     await mesh.until('a rollout', () => platform.app('shop', 'web')?.item.deployments[0]?.rollout !== undefined);
     await deployed(mesh, 1, toBin);
-    expect([platform.operation(id)?.state, containersOf(mesh)]).toEqual(['cancelled', []]);
+    expect([platform.operation(id)?.state, containersOf(mesh)]).toEqual(['superseded', []]);
     await deployed(mesh, 1, undelete);
     expect(containersOf(mesh).map(({ image }) => image)).toEqual(['test:1']);
     await stack.up({ web: 'image: "other:1"' });

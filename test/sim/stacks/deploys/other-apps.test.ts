@@ -214,7 +214,7 @@ describe('after a partition', () => {
       const write = { key: operationRecords.key(id), value };
       await mesh.settle(catalog.commit(catalog.draft([write])));
       expect(await mesh.finished(1, id, 90_000)).toMatchObject({
-        state: 'cancelled',
+        state: 'superseded',
         problem: { code: 'superseded' },
       });
     }));

@@ -131,7 +131,7 @@ describe('moving a volume', () => {
       const id = await move();
       await mesh.advance(15_000);
       powerOff(mesh, target);
-      expect(await mesh.finished(source.number, id, 30_000)).toMatchObject({ problem: { code: 'host-unreachable' } });
+      expect(await mesh.finished(source.number, id, 120_000)).toMatchObject({ problem: { code: 'host-unreachable' } });
       checkRows();
     });
   });
@@ -176,7 +176,7 @@ describe('moving a volume', () => {
       let attempts = 0;
       source.volumeFiles.send = (...args) =>
         ++attempts > count ? send(...args) : Promise.reject(new ShoalError('host-unreachable', verbatim('refused')));
-      expect(await mesh.finished(1, await move(), 15_000)).toMatchObject({ state });
+      expect(await mesh.finished(1, await move(), 45_000)).toMatchObject({ state });
       checkRows();
     });
   });

@@ -336,7 +336,7 @@ describe('a drain', () => {
       const later = await drain(mesh, 1, 3);
       mesh.heal();
       expect(await mesh.finished(2, earlier, 180_000)).toMatchObject({
-        state: 'cancelled',
+        state: 'superseded',
         problem: { code: 'superseded' },
       });
       await mesh.advance(65_000);

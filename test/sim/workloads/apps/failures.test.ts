@@ -103,7 +103,7 @@ describe('cancelling and superseding', () => {
         await mesh.advance(100 * (seed % 12));
         const second = await begin(mesh, 2, deployOf('web', 2));
         expect(await mesh.finished(3, second), `seed ${seed}`).toMatchObject({ state: 'succeeded' });
-        expect(await mesh.finished(3, first)).toMatchObject({ state: 'cancelled', problem: { code: 'superseded' } });
+        expect(await mesh.finished(3, first)).toMatchObject({ state: 'superseded', problem: { code: 'superseded' } });
         await settledAt(mesh, 'web', 2);
         await mesh.advance(5_000);
         expect(onEngines(mesh, 'web').every((line) => line.endsWith('v2'))).toBe(true);

@@ -231,7 +231,7 @@ describe('a rollback', () => {
       const id = await begin(mesh, 1, crashing);
       await mesh.until('the way back', isGoingBack(mesh, id));
       await deployed(mesh, 2, { kind: 'app.rollback', ...inDefault });
-      expect(operation(mesh, 1, id)).toMatchObject({ state: 'cancelled', problem: { code: 'superseded' } });
+      expect(operation(mesh, 1, id)).toMatchObject({ state: 'superseded', problem: { code: 'superseded' } });
       await settledAt(mesh, 'web', 4);
       expect(versions(mesh)).toEqual(Array(4).fill('v2'));
     });

@@ -23,7 +23,7 @@ describe('commands that race', () => {
         const operationId = await begin(mesh, 2, removal);
         expect(await mesh.finished(3, operationId), `seed ${seed}`).toMatchObject({ state: 'succeeded' });
         const { state } = await mesh.finished(3, deploy);
-        expect(['cancelled', 'succeeded']).toContain(state);
+        expect(['superseded', 'succeeded']).toContain(state);
         await mesh.advance(12_000);
         expect(onEngines(mesh, 'web')).toEqual([]);
         expect(mesh.host(4).platform.apps('team')).toEqual([]);

@@ -282,7 +282,7 @@ describe('users during a rollout', () => {
       await expect(mesh.run(2, other)).rejects.toMatchObject({ code: 'in-progress' });
       const second = await begin(mesh, 2, { ...other, ifRunning: 'supersede' });
       await mesh.until('superseded', isOver(mesh, 2, first));
-      expect(operation(mesh, 2, first)).toMatchObject({ state: 'cancelled', problem: { code: 'superseded' } });
+      expect(operation(mesh, 2, first)).toMatchObject({ state: 'superseded', problem: { code: 'superseded' } });
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, second));
       expect(seen.minReady).toBe(4);
       expect(versions(mesh)).toEqual(all(4, 'v3'));

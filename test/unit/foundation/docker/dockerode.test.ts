@@ -76,7 +76,7 @@ describe('a call with a deadline', () => {
       return new Promise(() => {});
     });
     caller.abort();
-    await expect(call).rejects.toMatchObject({ code: 'cancelled' });
+    await expect(call).rejects.toMatchObject({ code: 'interrupted' });
     expect(expected).toBe(true);
   });
 });

@@ -160,7 +160,11 @@ describe('a step', () => {
     const wait = (step: StepScope) => step.wait(verbatim('the tide'), () => false, { timeoutMs: 5_000 });
     const engine = engineOf(async (op) => void (await op.step('check a', wait, { timeoutMs: 1_000 })));
     await engine.start(4_000);
-    expect(engine.shown.waiting).toMatchObject({ detail: 'the tide', since: engine.record.createdAt });
+    expect(engine.shown.waiting).toMatchObject({
+      detail: 'the tide',
+      since: engine.record.createdAt,
+      until: new Date(Date.parse(engine.record.createdAt) + 5_000).toISOString(),
+    });
     await engine.clock.advance(2_000);
     expect(engine.record.problem?.detail).toMatch(/^Timed out .* the tide/);
   });

@@ -56,7 +56,7 @@ describe('shells that are still queued when the agent stops', () => {
     ready.resolve();
     const refused = (await opened).filter(({ status }) => status === 'rejected');
     expect(refused).toHaveLength(12);
-    expect(refused[0]).toMatchObject({ reason: { code: 'cancelled' } });
+    expect(refused[0]).toMatchObject({ reason: { code: 'interrupted' } });
   });
 });
 

@@ -188,7 +188,7 @@ describe('while an operation runs', () => {
     const third = started(world, deploy(5, '3'));
     expect(third).toMatchObject({ kind: 'upgrade', version: 3, replicas: 5, previous: { version: 1, replicas: 1 } });
     const ended = world.get<AppOperationRecord>(`operations/${second.id}`);
-    expect(ended).toMatchObject({ state: 'cancelled', problem: { code: 'superseded', instance: second.id } });
+    expect(ended).toMatchObject({ state: 'superseded', problem: { code: 'superseded', instance: second.id } });
     expect(ended?.problem?.detail).toContain(third.id);
   });
 
@@ -231,7 +231,7 @@ describe('delete', () => {
     const edge = started(world, { ...deploy(2), cluster: 'edge' });
     const operation = started(world, { kind: 'app.delete', ...names });
     expect(operation).toMatchObject({ kind: 'delete-app', toRemove: 5 });
-    expect(world.get(`operations/${edge.id}`)).toMatchObject({ state: 'cancelled', problem: { code: 'superseded' } });
+    expect(world.get(`operations/${edge.id}`)).toMatchObject({ state: 'superseded', problem: { code: 'superseded' } });
     expect(world.get('apps/web/shop')).toMatchObject({ state: 'deleting', deletedBy: operation.id });
     expect(deploymentsOf(world)?.map(({ replicas }) => replicas)).toEqual([0, 0]);
     expect(world.do({ kind: 'app.delete', ...names })).toMatchObject({ writes: [], operation: { id: operation.id } });

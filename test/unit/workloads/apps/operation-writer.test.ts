@@ -276,7 +276,7 @@ describe('after a conflict', () => {
     await member.receive(appRecords.key('team', 'web'), other);
     expect(read.app()?.deployments[0]?.replicas).toBe(9);
     await writer.endConflictLosers('team', 'web');
-    expect(read.operation(opId(2))).toMatchObject({ state: 'cancelled', problem: { code: 'superseded' } });
+    expect(read.operation(opId(2))).toMatchObject({ state: 'superseded', problem: { code: 'superseded' } });
     expect(read.operation(opId(3))?.state).toBe('running');
   });
 });

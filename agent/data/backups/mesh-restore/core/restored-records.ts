@@ -60,7 +60,7 @@ function restored(record: CatalogRecord, at: string, dropped: readonly AnyRecord
   if (runRecords.owns(key) && isActive(value)) return undefined;
   // A push goes on, because it plans again after the restore.
   if (operationRecords.owns(key) && value.state === 'running' && value.kind !== 'push')
-    return changed({ state: 'cancelled', finishedAt: at });
+    return changed({ state: 'superseded', finishedAt: at });
   if (hostIntentRecords.owns(key)) return changed({ drain: undefined, reboot: undefined });
   // The time to live may have been extended since, and expiry deletes volumes.
   if (stackRecords.owns(key) && value.deploys)

@@ -136,7 +136,7 @@ export class ResticContainers {
       if (status !== 0 || /^ignoring error for /m.test(errors))
         throw resticError(address, `${errors}${await logs()}` || `exit ${status}`);
     } catch (error) {
-      if (signal.aborted) throw new ShoalError('cancelled', msg('volume-files.cancelled'));
+      if (signal.aborted) throw new ShoalError('interrupted', msg('volume-files.cancelled'));
       const cause: unknown = ended.signal.aborted ? ended.signal.reason : error;
       if (cause instanceof ShoalError) throw cause;
       throw new ShoalError('not-ready', msg('restic.failed', { address, reason: messageOfError(cause) }), { cause });

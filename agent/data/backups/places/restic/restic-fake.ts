@@ -214,7 +214,7 @@ export class FakeRestic implements Restic {
     this.#locks.add(lock);
     const isDone = await pause(this.#clock, durationMs, signal);
     if (this.#locks.delete(lock)) locks.delete(lock);
-    if (!isDone || lock.abandonedAtMs !== undefined) throw new ShoalError('cancelled', msg('volume-files.cancelled'));
+    if (!isDone || lock.abandonedAtMs !== undefined) throw new ShoalError('interrupted', msg('volume-files.cancelled'));
     return finish(this.#open(repository));
   }
 

@@ -1,4 +1,5 @@
 import type { ErrorCode } from '../../../../../protocol/errors.ts';
+import { outageOf } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import { GitHead, type Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
@@ -9,7 +10,7 @@ import {
   refuse,
   type Verdict,
 } from '../../../../foundation/catalog/core/verdict.ts';
-import { operationWrite, readOperation, transientCodes } from '../../../../foundation/operations/core/lifecycle.ts';
+import { operationWrite, readOperation } from '../../../../foundation/operations/core/lifecycle.ts';
 import { operationType } from '../../../../foundation/operations/core/operation-type.ts';
 import { historyWrites, isOfHead, nextNumber, storedDeploysOf, withDeploy } from '../../../deploys/core/history.ts';
 import { pushesOf, rollbackSince, supersedeOpen, wantedCommitOf } from '../../../deploys/core/push-states.ts';
@@ -67,9 +68,6 @@ export function addPush(
   };
 }
 
-/** The errors that say only that the forge or the mesh is not available at this moment. */
-export const OUTAGE_CODES: ReadonlySet<string> = new Set<ErrorCode>(['git-unavailable', ...transientCodes]);
-
 /** Checks whether the latest push was that of a head, and has ended through no fault of its commit. The next poll queues it again. */
 export function deservesRetry(view: CatalogView, stack: string, head: GitHead | undefined): boolean {
   const all = pushesOf(view, stack);
@@ -83,7 +81,7 @@ export function deservesRetry(view: CatalogView, stack: string, head: GitHead | 
   if (push.state !== 'failed' || !problem || push.operationId !== undefined || push.createdBy !== undefined)
     return false;
   const tries = all.filter(({ commit }) => commit === push.commit).length;
-  return tries < TRIES_PER_COMMIT && (OUTAGE_CODES.has(problem.code) || facts?.hasFailedByOutage === true);
+  return tries < TRIES_PER_COMMIT && (outageOf(problem.code) !== undefined || facts?.hasFailedByOutage === true);
 }
 
 export function queuePush(

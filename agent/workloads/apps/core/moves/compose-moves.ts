@@ -106,11 +106,19 @@ function stepsOfHost({ createdAt }: MoveOperationRecord, observed: ObservedMoves
   return steps;
 }
 
+const stepStates = {
+  running: 'running',
+  succeeded: 'done',
+  failed: 'failed',
+  cancelled: 'cancelled',
+  superseded: 'interrupted',
+} as const;
+
 const volumeStep = (move: OperationRecord): Step => ({
   name: `volume ${move.id}`,
   title: toDetail(operationName(move), 512),
   depth: 0,
-  state: move.state === 'succeeded' ? 'done' : move.state,
+  state: stepStates[move.state],
   since: move.finishedAt ?? move.createdAt,
   operationIds: [move.id],
   ...(move.problem && toDetail(fromDetail(move.problem), STEP_DETAIL_MAX)),
@@ -133,7 +141,7 @@ const containerStep = (id: string, name: string, phase: keyof typeof states): St
 /** Returns the step of a container that has left its host, or whose operation has ended. */
 function finishedStep(move: Move, record: MoveOperationRecord, { nameOf, containers }: HostLookup): Step {
   const ended = record.unmoved.find(({ containerId }) => containerId === move.containerId);
-  const step = ended?.outcome ?? (record.state === 'cancelled' ? 'stayed' : 'moved');
+  const step = ended?.outcome ?? (record.state === 'cancelled' || record.state === 'superseded' ? 'stayed' : 'moved');
   const replacement = step === 'moved' ? containers.find(isReplacementOf(move, record)) : undefined;
   const name = `${move.stack}-${move.app}-${move.replica}-${move.containerId.slice(-4).toLowerCase()}`;
   return {

@@ -69,7 +69,7 @@ it('of two results of an operation, a newer request beats a success, and a succe
   const results = [
     { state: 'failed' },
     { state: 'succeeded' },
-    { state: 'cancelled', problem: { code: 'superseded' } },
+    { state: 'superseded', problem: { code: 'superseded' } },
   ];
   const pair = fc.subarray(results, { minLength: 2, maxLength: 2 });
   fc.assert(

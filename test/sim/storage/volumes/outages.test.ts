@@ -1,0 +1,133 @@
+import { expect, it } from 'vitest';
+import type { MemoryHost } from '../../../framework/memory-host.ts';
+import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { begin, deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';
+import { data, insertRows, onData, onlyReplica, otherThan, stageOf, three } from './scenario.ts';
+
+const OUTAGE_MS = 60_000;
+const spec = { volumes: [data], command: ['sh', '-c', 'trap "" TERM; sleep 999999'], stopGraceMs: 500 };
+const stages = ['requested', 'copying', 'stopping', 'stopped', 'starting', 'switched'];
+
+/** Runs a database on a host that is not the steward of its volume. */
+async function database(mesh: MemoryMesh) {
+  const steward = mesh.host(mesh.stewardOf('volumes/team/'));
+  const source = otherThan(mesh, steward);
+  await deployed(mesh, 1, { kind: 'volume.create', ...onData, hostId: source.id });
+  await deployed(mesh, 1, deployOf('db', 1, spec));
+  const checkRows = insertRows(mesh);
+  await mesh.advance(500);
+  return { steward, source, target: otherThan(mesh, steward, source), checkRows };
+}
+
+function cutOff(mesh: MemoryMesh, { number }: MemoryHost): void {
+  const others = mesh.hosts.map((host) => host.number).filter((other) => other !== number);
+  mesh.partition([number], others);
+}
+
+async function cutOffBriefly(mesh: MemoryMesh, host: MemoryHost): Promise<void> {
+  cutOff(mesh, host);
+  await mesh.advance(OUTAGE_MS);
+  mesh.heal();
+}
+
+async function reach(mesh: MemoryMesh, host: MemoryHost, id: () => string, stage: string): Promise<void> {
+  for (let step = 0; stage !== 'requested' && stageOf(host, id()) !== stage; step++) {
+    if (step === 5_000) throw new Error(`the move never reached the stage ${stage}`);
+    await mesh.advance(2);
+  }
+}
+
+async function expectSuccess(mesh: MemoryMesh, id: string): Promise<void> {
+  const { state, problem } = await mesh.finished(1, id, 180_000);
+  expect([state, problem?.detail]).toEqual(['succeeded', undefined]);
+  await settledAt(mesh, 'db', 1);
+  await mesh.advance(100);
+}
+
+const sides = ['source', 'target', 'steward'] as const;
+
+it.each(sides.flatMap((side) => stages.map((stage) => [side, stage] as const)))(
+  'a move succeeds if its %s is cut off for 60 s when it is %s',
+  (side, stage) =>
+    onMesh(three, async (mesh) => {
+      const { checkRows, ...hosts } = await database(mesh);
+      const id = await begin(mesh, 1, { kind: 'volume.move', ...onData, toHostId: hosts.target.id });
+      await reach(mesh, hosts.source, () => id, stage);
+      await cutOffBriefly(mesh, hosts[side]);
+      await expectSuccess(mesh, id);
+      expect(onlyReplica(mesh).host.name).toBe(hosts.target.name);
+      checkRows();
+    }),
+);
+
+it.each(['Docker on the target is down', 'the agent of the source restarts'])('a move succeeds if %s', (fault) =>
+  onMesh(three, async (mesh) => {
+    const { source, target, checkRows } = await database(mesh);
+    const id = await begin(mesh, 1, { kind: 'volume.move', ...onData, toHostId: target.id });
+    await reach(mesh, source, () => id, 'copying');
+    if (fault.startsWith('Docker')) target.engine.crash();
+    else mesh.kill(source.number);
+    await mesh.advance(OUTAGE_MS);
+    if (fault.startsWith('Docker')) target.engine.recover();
+    else await mesh.restart(source.number);
+    await expectSuccess(mesh, id);
+    checkRows();
+  }),
+);
+
+it.each(sides.flatMap((side) => ['requested', 'switched'].map((stage) => [side, stage] as const)))(
+  'a drain succeeds if the %s of its move is cut off for 60 s when that is %s',
+  (side, stage) =>
+    onMesh(three, async (mesh) => {
+      const { source, steward, target, checkRows } = await database(mesh);
+      const drain = { kind: 'host.drain', hostId: source.id, moveVolumes: true, deadlineMs: 600_000 } as const;
+      const id = await begin(mesh, 1, { ...drain, moves: [] });
+      const move = () => source.platform.operations().find(({ kind }) => kind === 'volume-move')?.id ?? '';
+      await reach(mesh, source, move, stage);
+      await cutOffBriefly(mesh, { source, steward, target }[side]);
+      await expectSuccess(mesh, id);
+      checkRows();
+    }),
+);
+
+it.each(['host', 'steward'].flatMap((side) => [0, 300].map((afterMs) => [side, afterMs] as const)))(
+  'a deploy succeeds if its %s is cut off for 60 s after %i ms',
+  (side, afterMs) =>
+    onMesh(three, async (mesh) => {
+      const steward = mesh.host(mesh.stewardOf('apps/team/db'));
+      const host = otherThan(mesh, steward);
+      await deployed(mesh, 1, { kind: 'volume.create', ...onData, hostId: host.id });
+      await deployed(mesh, 1, deployOf('db', 1, spec));
+      const id = await begin(mesh, 1, deployOf('db', 1, { ...spec, stopGraceMs: 600 }));
+      await mesh.advance(afterMs);
+      await cutOffBriefly(mesh, side === 'host' ? host : steward);
+      await expectSuccess(mesh, id);
+    }),
+);
+
+it('a first deploy waits for the host of its volume, and says until when', () =>
+  onMesh(three, async (mesh) => {
+    const steward = mesh.host(mesh.stewardOf('apps/team/db'));
+    const host = otherThan(mesh, steward);
+    await deployed(mesh, 1, { kind: 'volume.create', ...onData, hostId: host.id });
+    cutOff(mesh, host);
+    await mesh.advance(10_000);
+    const id = await begin(mesh, steward.number, deployOf('db', 1, spec));
+    await mesh.advance(45_000);
+    const { waiting } = steward.platform.operation(id) ?? {};
+    expect(waiting).toMatchObject({ detail: expect.stringContaining('auction'), until: expect.any(String) });
+    mesh.heal();
+    await expectSuccess(mesh, id);
+  }));
+
+it('a move names a source that stays away, while it waits and when it fails', () =>
+  onMesh(three, async (mesh) => {
+    const { source, steward, target } = await database(mesh);
+    const id = await begin(mesh, steward.number, { kind: 'volume.move', ...onData, toHostId: target.id });
+    mesh.kill(source.number);
+    await mesh.advance(30_000);
+    const { waiting } = steward.platform.operation(id) ?? {};
+    expect(waiting).toMatchObject({ silentHosts: [source.name], until: expect.any(String) });
+    const { state, problem } = await mesh.finished(steward.number, id, 120_000);
+    expect([state, problem?.detail]).toEqual(['failed', expect.stringContaining(source.name)]);
+  }));
