@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { type ErrorCode, isAborted, isOutageOf, isUnanswered, ShoalError } from '../../../protocol/errors.ts';
+import { isAborted, isOutageOf, isUnanswered, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';

@@ -1,4 +1,4 @@
-import { isOutageOf, ShoalError } from '../../../protocol/errors.ts';
+import { isOutageOf } from '../../../protocol/errors.ts';
 import { type HostId, newId } from '../../../protocol/ids.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Event } from '../../../protocol/schemas/foundation/event.ts';

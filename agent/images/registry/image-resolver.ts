@@ -1,4 +1,4 @@
-import { type ErrorCode, isOutageOf, ShoalError } from '../../../protocol/errors.ts';
+import { isOutageOf, ShoalError } from '../../../protocol/errors.ts';
 import {
   DOCKER_HUB,
   fullName,

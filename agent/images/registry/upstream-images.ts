@@ -1,6 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { isDigest } from '../../../protocol/digest.ts';
-import { type ErrorCode, isOutageOf, ShoalError } from '../../../protocol/errors.ts';
+import { isOutageOf, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { namespaceOf, upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { parseCachedName } from '../../../protocol/images/upstream-cache.ts';

@@ -14,7 +14,7 @@ const LATE_MS = 60_000;
 /** The requests that cancel the operation that they name, and with it those that it has started. */
 const CANCEL = 'cancelOperation';
 /** The requests that cancel an operation without naming it. */
-const indirectCancels = ['cancelDrain', 'actOnRollout', 'uncordonHost', 'cancelBuild'];
+const indirectCancels = ['cancelDrain', 'actOnRollout', 'cancelBuild'];
 
 /** Checks what operations say about their waits and their ends. */
 export class WaitWatch {
@@ -27,8 +27,8 @@ export class WaitWatch {
   }
 
   /** Takes each write before it is sent. One without a response may take effect too. */
-  note(name: string, params: Readonly<Record<string, unknown>> | undefined): void {
-    const id = name === CANCEL ? String(params?.operation) : undefined;
+  note(name: string, params: object = {}): void {
+    const id = name === CANCEL && 'operation' in params ? String(params.operation) : undefined;
     if (name === CANCEL || indirectCancels.includes(name)) this.#cancels.push({ atMs: this.#run.world.nowMs(), id });
   }
 

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Libp2p } from 'libp2p';
-import { type ErrorCode, isOutageOf, ShoalError } from '../../../../protocol/errors.ts';
+import { isOutageOf, ShoalError } from '../../../../protocol/errors.ts';
 import type { MeshId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { endpointInAddress } from '../core/host-in-address.ts';

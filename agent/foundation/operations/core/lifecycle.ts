@@ -1,4 +1,4 @@
-import { type ErrorCode, isErrorCode, ShoalError } from '../../../../protocol/errors.ts';
+import { isErrorCode, ShoalError } from '../../../../protocol/errors.ts';
 import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { newId, type OperationId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message } from '../../../../protocol/messages/message.ts';

@@ -153,7 +153,7 @@ export class ReplicaReconciler {
   /** Gives replicas to other hosts, and unpins those that at least `copies` of them have pinned. */
   async #handOff(surplus: readonly SizedBlob[], copies: number): Promise<void> {
     const { replication, peers } = this.#deps;
-    await replication.handOff(surplus);
+    await replication.handOff(surplus, 1);
     const digests = surplus.map(({ digest }) => digest);
     const located = await replication.locate(digests);
     const pinnedHoldersOf = (digest: Digest) =>

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Digest } from '../../../../protocol/digest.ts';
-import { type ErrorCode, isOutageOf, messageOfError, ShoalError } from '../../../../protocol/errors.ts';
+import { isOutageOf, messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { ByteReader } from '../../../../protocol/foundation/byte-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';

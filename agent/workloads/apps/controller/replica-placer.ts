@@ -40,7 +40,10 @@ const RETURN_CHECK_MS = 1_000;
 
 export interface ReplicaPlacerDeps extends StepContext {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'intentOf' | 'host' | 'abilitiesOf'>;
+  readonly view: Pick<
+    MeshView,
+    'conditions' | 'effectiveStatusOf' | 'liveHostIds' | 'intentOf' | 'host' | 'abilitiesOf'
+  >;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
   readonly operations: OperationWriter;
   readonly rollout: RolloutDriver;

@@ -235,3 +235,17 @@ it(
     expect((await status(mesh)).problems).toMatchObject([{ codedDetail: { code: 'storage.bucket-inherited' } }]);
   }),
 );
+
+it(
+  'drains a host while the bucket is down, and keeps a replica of what the bucket cannot confirm',
+  withBucket(async (mesh) => {
+    await push(mesh, 1, next, 'team/app', '2');
+    await inBucket(mesh, next);
+    await mesh.advance(2_000);
+    mesh.upstream.s3.isDown = true;
+    const drain = { kind: 'host.drain', hostId: mesh.host(1).id, deadlineMs: 30 * MINUTE } as const;
+    const id = await begin(mesh, 2, { ...drain, moves: [] });
+    expect(await mesh.finished(2, id, 10 * MINUTE)).toMatchObject({ state: 'succeeded' });
+    expect(blobsOf(next).map((digest) => replicaCountOf(mesh, digest))).not.toContain(0);
+  }),
+);

@@ -177,6 +177,7 @@ export class EngineFixture {
         conditions: () => ({ majority: true }),
         host: () => this.host,
         abilitiesOf: () => MEMBER_ABILITIES,
+        hosts: () => [],
         nameOf: () => 'h2',
         stewardOf: () => hostId,
       },

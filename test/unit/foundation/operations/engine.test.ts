@@ -23,7 +23,7 @@ const fail = (): never => {
   throw new ShoalError('conflict', verbatim('refused'));
 };
 const sleep = (ms: number) => (step: StepScope) => step.sleep(verbatim('sleeping'), ms);
-const forever = sleep(Number.POSITIVE_INFINITY);
+const forever = sleep(86_400_000);
 /** Works without a wait and without progress until it is stopped. */
 const hang = ({ signal }: Pick<StepScope, 'signal'>) =>
   new Promise<never>((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
@@ -207,7 +207,7 @@ describe('a step', () => {
 });
 
 it.each([
-  [false, 'cancelled'],
+  [false, 'interrupted'],
   [true, 'done'],
 ])('steps side by side fail with the cause (keepsGoing: %s)', async (keepsGoing, state) => {
   const engine = engineOf(async (op) => {

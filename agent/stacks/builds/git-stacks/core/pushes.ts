@@ -1,4 +1,3 @@
-import type { ErrorCode } from '../../../../../protocol/errors.ts';
 import { outageOf } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
