@@ -1,5 +1,7 @@
 /** English templates for the messages of `agent/foundation/operations`. */
 export const operations = {
+  'operations.withdrawn': 'Shoal has stopped it, because the work that needed it has ended.',
+  'operations.event-withdraw': 'Operation {id} is being stopped, because it is no longer needed',
   'operations.containers-late': 'Still waiting for {names}.',
   'operations.containers-silent': 'The host of {names} does not respond.',
   'operations.waiting-for-release-command': 'waiting for the release command to end',

@@ -49,7 +49,6 @@ export const COMPLEX_FUNCTIONS: readonly string[] = [
   'agent/foundation/hosts/nat-detector.ts #detect',
   'agent/foundation/mesh/core/records/draft.ts draft',
   'agent/foundation/mesh/worker/rebuild.ts rebuild',
-  'agent/foundation/operations/host-tasks.ts follow',
   'agent/foundation/operations/step-scope.ts send',
   'agent/foundation/resources/core/resolve-values.ts resolveValues',
   'agent/health/notifications/delivery/core/advance.ts sortOut',

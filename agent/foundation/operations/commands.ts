@@ -19,7 +19,10 @@ const alreadyEndedCodes = {
  * Asks the steward of a running operation to cancel it. Repeating the request changes nothing, except that a sequential operation
  * which is undoing its steps gives up the current one.
  */
-function cancel({ operationId: id, stack, hostId }: CommandOf<'operation.cancel'>, view: CatalogView): Verdict {
+function cancel(
+  { operationId: id, stack, hostId, isWithdrawn }: CommandOf<'operation.cancel'>,
+  view: CatalogView,
+): Verdict {
   const operation = readOperation(view, id);
   const isOfHost = hostId === undefined || (operation && 'hostId' in operation && operation.hostId === hostId);
   if (operation === undefined || stackOf(operation) !== stack || !isOfHost)
@@ -30,7 +33,7 @@ function cancel({ operationId: id, stack, hostId }: CommandOf<'operation.cancel'
   }
   if (operation.state !== 'running') return refuse('conflict', msg(alreadyEndedCodes[operation.state], { id }));
   if (!canCancel(operation)) return refuse('conflict', msg('operations.committed', { id }));
-  const cancelled = { ...operation, cancelRequested: true };
+  const cancelled = { ...operation, cancelRequested: true, ...(isWithdrawn && { isWithdrawn }) };
   const cancellation = { key: cancellationRecords.key(id), value: {} };
   const writes = operation.cancelRequested === true ? [] : [operationWrite(cancelled), cancellation];
   return { ok: true, writes, body: cancelled, primaryKey: operationRecords.key(id), operation: cancelled };
@@ -46,9 +49,9 @@ export const operationCommands = [
     stewardKey: ({ stewardKey }) => stewardKey,
     references: ({ operationId }) => [operationRecords.key(operationId)],
     decide: cancel,
-    event: ({ operationId: id, stack, hostId }) => ({
+    event: ({ operationId: id, stack, hostId, isWithdrawn }) => ({
       kind: 'operation.cancel',
-      message: msg('operations.event-cancel', { id }),
+      message: msg(isWithdrawn ? 'operations.event-withdraw' : 'operations.event-cancel', { id }),
       ...(stack && { stack }),
       ...(hostId && { host: hostId }),
     }),

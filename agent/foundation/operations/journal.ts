@@ -1,6 +1,5 @@
 import { isTemporary, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { msg } from '../../../protocol/messages/message.ts';
 import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Stored } from '../catalog/catalog.ts';
 import { timestamp, type Write } from '../catalog/core/verdict.ts';
@@ -11,7 +10,7 @@ import { backoffMs } from '../lib/core/backoff.ts';
 import { pause } from '../lib/pause.ts';
 import { ignore } from '../mesh/byte-streams.ts';
 import type { MeshServices } from '../mesh/index.ts';
-import { operationWrite } from './core/lifecycle.ts';
+import { cancelMessageOf, operationWrite } from './core/lifecycle.ts';
 import { fitSteps, sizeBytesOf } from './core/steps.ts';
 
 /** How long the end of a step waits for the start of the next one, so that one write stores both. */
@@ -94,7 +93,7 @@ export class Journal implements Disposable {
     const stored = this.#deps.catalog.get(key);
     const isOwn = stored?.revision === revision || stored?.revision.endsWith(this.#deps.hostId);
     if (!isOwn || stored?.value.state !== 'running' || !this.#mayRun()) this.interrupt();
-    if (stored?.value.cancelRequested) this.#cancel.abort(new ShoalError('cancelled', msg('apps.cancelled')));
+    if (stored?.value.cancelRequested) this.#cancel.abort(new ShoalError('cancelled', cancelMessageOf(stored.value)));
     return this.signal.aborted ? undefined : stored?.value;
   }
 

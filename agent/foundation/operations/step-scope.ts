@@ -174,7 +174,8 @@ export class StepScope extends Steps implements Disposable {
    * @returns the child operation that it has started or joined
    * @throws ShoalError its refusal
    */
-  async send(command: Command, options: SendOptions = {}): Promise<OperationId | undefined> {
+  async send(given: Command, options: SendOptions = {}): Promise<OperationId | undefined> {
+    const command = this.#withCause(given);
     const { key = command.kind, mayBeRefused = false } = options;
     const { runner, senders, journal, clock } = this.context;
     if (canonicalJson(this.#sent.get(key) ?? command) !== canonicalJson(command))
@@ -305,6 +306,14 @@ export class StepScope extends Steps implements Disposable {
 
   get #title(): Message {
     return stepTitle(this.place.path.at(-1) ?? '');
+  }
+
+  /** A child is cancelled only if a user has cancelled this operation. After a failure, it is withdrawn. */
+  #withCause(command: Command): Command {
+    if (command.kind !== 'operation.cancel') return command;
+    const { cancelRequested, problem, isWithdrawn } = this.record;
+    const isByUser = !isWithdrawn && (problem === undefined ? cancelRequested : problem.code === 'cancelled');
+    return isByUser ? command : { ...command, isWithdrawn: true };
   }
 
   /** A refusal is not stored like a response. A repeated step would otherwise remove what it has created since. */

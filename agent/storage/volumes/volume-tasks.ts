@@ -208,14 +208,15 @@ export class VolumeTasks {
       new ShoalError('host-unreachable', msg('volumes.host-unavailable', { host: view.nameOf(hostId) }));
     const ended = new ShoalError('interrupted', msg('operations.no-longer-needed'));
     if (!isVolumeOperation(operation) || operation.state !== 'running') return ended;
-    if (operation.cancelRequested) return cancelled;
+    if (operation.cancelRequested) return operation.isWithdrawn ? ended : cancelled;
     if (operation.problem || rivalOf(records, operation)) return ended;
     const { hostId } = operation;
     const lostMs = volumeMove.is(operation) ? HOST_LOST_MS : OUTAGE_MS;
     if (view.isEvicted(hostId) || view.effectiveStatusOf(hostId).hostLostMs >= lostMs) return unavailable(hostId);
     if (!volumeMove.is(operation)) return undefined;
     const { toHostId, drainId = '' } = operation.input;
-    if (readMoveOperation(records, drainId)?.cancelRequested === true) return cancelled;
+    const drain = readMoveOperation(records, drainId);
+    if (drain?.cancelRequested) return drain.isWithdrawn ? ended : cancelled;
     // Copying can wait for the target, but stopped apps must not.
     const mayWait = handoverOf(records, operation) === undefined && isBrieflyDown(this.#context, toHostId);
     return mayWait || stateOf(toHostId) === 'up' ? undefined : unavailable(toHostId);

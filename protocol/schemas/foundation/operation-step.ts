@@ -221,6 +221,8 @@ export const operationCommands = [
       stewardKey: Type.String({ maxLength: 512 }),
       stack: Type.Optional(Name),
       hostId: Type.Optional(HostIdSchema),
+      /** True if no user has asked for it, as when a deploy has failed and undoes its steps. */
+      isWithdrawn: Type.Optional(Type.Boolean()),
     },
     { additionalProperties: false },
   ),

@@ -173,6 +173,8 @@ const common = {
   actor: Type.String({ maxLength: 128 }),
   acceptedBy: HostIdSchema,
   cancelRequested: Type.Optional(Type.Boolean()),
+  /** True if Shoal, and no user, has requested the cancellation. The operation then ends as `superseded`. */
+  isWithdrawn: Type.Optional(Type.Boolean()),
   /** True from its point of no return. It then cannot be cancelled. */
   isCommitted: Type.Optional(Type.Boolean()),
   /** What no other operation may use while this one runs, such as `volume data`. That of another stack starts with `STACK/`. */

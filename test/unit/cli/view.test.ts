@@ -93,6 +93,22 @@ describe('the view of an operation with children', () => {
     ]);
   });
 
+  test('says which hosts do not respond, and how long the wait may go on', () => {
+    const until = new Date(frame.nowMs + 30_000).toISOString();
+    const waiting = { detail: 'waiting for web to stop', since, until, silentHosts: ['w1'] };
+    expect(operationFrame(operationOf('deploy', [], { waiting }), frame)).toContain(
+      '  no response from w1; waiting for web to stop (for 10s, at most 30s more)',
+    );
+  });
+
+  test('does not count undo steps in its summary', () => {
+    const undo = { ...stepOf('Undo', 'done'), isUndo: true };
+    const steps = [stepOf('A', 'done'), stepOf('B', 'done'), stepOf('C', 'failed'), undo];
+    expect(operationFrame(operationOf('deploy', steps, { done: 2, total: 3 }), frame).at(-1)).toBe(
+      '2/3 done: 1 failed, 2 done',
+    );
+  });
+
   test('shows what holds up the operation itself', () => {
     const operation = operationOf('deploy', [], { waiting: { detail: 'waiting for members', since } });
     expect(operationFrame(operation, frame)).toContain('  waiting for members (for 10s)');

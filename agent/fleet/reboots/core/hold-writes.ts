@@ -39,7 +39,7 @@ export function holdWrites(view: CatalogView, host: HeldHost): readonly Write[] 
     return [intentWrite(free)];
   const drain = intent.drain && readMoveOperation(view, hold.drainId);
   if (drain?.state === 'running')
-    return drain.cancelRequested ? [] : [operationWrite({ ...drain, cancelRequested: true })];
+    return drain.cancelRequested ? [] : [operationWrite({ ...drain, cancelRequested: true, isWithdrawn: true })];
   const { drainedAt: _drainedAt, drain: _drain, ...restored } = free;
   return [intentWrite({ ...restored, cordoned: hold.wasCordoned })];
 }

@@ -1,7 +1,7 @@
 import { isErrorCode, ShoalError } from '../../../../protocol/errors.ts';
 import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { newId, type OperationId } from '../../../../protocol/ids.ts';
-import { fromDetail, type Message } from '../../../../protocol/messages/message.ts';
+import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import { isSequential, type OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView, DecideContext, Write } from '../../catalog/core/verdict.ts';
@@ -22,10 +22,18 @@ export const beginOperation = ({ nowMs, rng, actor, acceptedBy }: DecideContext)
   acceptedBy,
 });
 
+/** Says why a running operation is being cancelled. */
+export const cancelMessageOf = ({ isWithdrawn }: Pick<OperationRecord, 'isWithdrawn'>): Message =>
+  msg(isWithdrawn ? 'operations.withdrawn' : 'apps.cancelled');
+
 /** Returns the final record of an operation. It has succeeded unless there is a problem. */
 export function endOperation<T extends OperationRecord>(operation: T, problem: Problem | undefined, nowMs: number): T {
   const finishedAt = timestamp({ nowMs });
   if (problem === undefined) return { ...operation, state: 'succeeded', finishedAt };
+  if (problem.code === 'cancelled' && operation.isWithdrawn) {
+    const withdrawn = problemOf('superseded', fromDetail(problem), operation.id);
+    return { ...operation, state: 'superseded', finishedAt, problem: withdrawn };
+  }
   // A sequential operation whose child was superseded has failed.
   if (problem.code === 'superseded' && !isSequential(operation))
     return { ...operation, state: 'superseded', finishedAt, problem };

@@ -82,7 +82,7 @@ export function fitSteps(record: SequentialRecord): StepRecord[] {
 
 /** Returns the steps that have started, and then the planned ones that have not. */
 export function showSteps(
-  { steps, state, problem }: SequentialRecord,
+  { steps, state, problem, isWithdrawn }: SequentialRecord,
   planned: readonly StepName[],
   nameOf: (hostId: HostId) => string,
 ): Step[] {
@@ -94,6 +94,7 @@ export function showSteps(
       ...step,
       // Another operation has replaced this one.
       ...(state !== 'running' && isActive(step) && { state: 'interrupted' }),
+      ...(isWithdrawn && step.state === 'cancelled' && { state: 'interrupted' }),
       ...(step.hostId && { hostName: nameOf(step.hostId) }),
     }),
   );

@@ -10,6 +10,7 @@ import { clusterRecords } from '../../../foundation/hosts/records.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
+import { cancelMessageOf } from '../../../foundation/operations/core/lifecycle.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { failedContainers, observeEnded } from '../core/deploy/lifecycle.ts';
@@ -154,7 +155,7 @@ export class DeploymentDriver {
   /** Returns false if the rollout is already reverting. The revert then continues, and ends the operation. */
   async #cancel({ app, activeRollout }: DeploymentState, operation: AppOperationRecord): Promise<boolean> {
     if (activeRollout?.deployment.rollout.reverting !== undefined) return false;
-    const problem = problemOf('cancelled', msg('apps.cancelled'), operation.id);
+    const problem = problemOf('cancelled', cancelMessageOf(operation), operation.id);
     if (activeRollout === undefined) await this.#deps.operations.fail(app, operation, problem);
     else await this.#rollout.abort(activeRollout, problem);
     return true;

@@ -185,7 +185,7 @@ export class MoveController {
     const { catalog, clock } = this.#deps;
     const { drain, ...kept } = intentOf(catalogViewOf(catalog), hostId);
     if (drain === undefined) return [];
-    const isCancelled = end === undefined || end.record.state === 'cancelled';
+    const isCancelled = end === undefined || end.record.state === 'cancelled' || end.record.state === 'superseded';
     const intent: HostIntent = {
       ...kept,
       cordoned: isCancelled ? drain.wasCordoned : true,

@@ -1,6 +1,8 @@
 import type { operations as english } from '../../../../protocol/messages/operations.ts';
 
 export const operations: Record<keyof typeof english, string> = {
+  'operations.withdrawn': '需要此操作的工作已结束，因此 Shoal 已将其停止。',
+  'operations.event-withdraw': '操作 {id} 已不再需要，正在停止',
   'operations.containers-late': '仍在等待 {names}。',
   'operations.containers-silent': '{names} 所在的主机没有响应。',
   'operations.waiting-for-release-command': '正在等待发布命令结束',

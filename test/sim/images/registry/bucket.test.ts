@@ -242,7 +242,7 @@ it(
     await push(mesh, 1, next, 'team/app', '2');
     await inBucket(mesh, next);
     await mesh.advance(2_000);
-    mesh.upstream.s3.isDown = true;
+    mesh.upstream.s3.down.add('images');
     const drain = { kind: 'host.drain', hostId: mesh.host(1).id, deadlineMs: 30 * MINUTE } as const;
     const id = await begin(mesh, 2, { ...drain, moves: [] });
     expect(await mesh.finished(2, id, 10 * MINUTE)).toMatchObject({ state: 'succeeded' });

@@ -169,6 +169,15 @@ describe('a step', () => {
     expect(engine.record.problem?.detail).toMatch(/^Timed out .* the tide/);
   });
 
+  it('withdraws the child that it cancels after a failure, because no user has asked for that', async () => {
+    const engine = engineOf(async (op) => {
+      op.undo('stop a', (step) => step.send({ kind: 'operation.cancel', operationId: op.record.id, stewardKey: 'a' }));
+      await op.step('check a', fail);
+    });
+    await engine.start(1_000);
+    expect(JSON.stringify(engine.sent)).toContain('"isWithdrawn":true');
+  });
+
   it('sends its commands with new keys in each attempt, and with the same ones on a new steward', async () => {
     const work = async (step: StepScope) => {
       await step.run({ kind: 'stack.put', stack: 'shop' });

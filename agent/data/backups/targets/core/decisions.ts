@@ -55,7 +55,9 @@ function deleteTarget(name: string, view: CatalogView): Refused | Write[] {
   const maintenance = runningMaintenanceOf(view, name);
   if (backup !== undefined) return refuseBusy(backup);
   // Shoal starts a prune by itself after a failed backup, which must not keep a user from deleting a broken target.
-  const cancellation = maintenance ? [operationWrite({ ...maintenance, cancelRequested: true })] : [];
+  const cancellation = maintenance
+    ? [operationWrite({ ...maintenance, cancelRequested: true, isWithdrawn: true })]
+    : [];
   return [{ key: targetStateRecords.key(name), value: undefined }, ...cancellation];
 }
 

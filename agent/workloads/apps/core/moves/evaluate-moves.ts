@@ -7,7 +7,7 @@ import type { MoveOperationRecord } from '../../../../../protocol/schemas/founda
 import type { StuckRecord } from '../../../../../protocol/schemas/workloads/move.ts';
 import { formatBytesRoundedDown } from '../../../../../protocol/units.ts';
 import { isDown } from '../../../../foundation/hosts/core/placed-container.ts';
-import { endOperation } from '../../../../foundation/operations/core/lifecycle.ts';
+import { cancelMessageOf, endOperation } from '../../../../foundation/operations/core/lifecycle.ts';
 import type { DrainVolumes } from '../deploy/version-volumes.ts';
 
 /** A rebalance ends after this time. Containers that have not moved by then stay where they are. */
@@ -260,7 +260,7 @@ function ended(
   isDrained: boolean,
   nowMs: number,
 ): MoveDecision {
-  const problem = state === 'cancelled' ? problemOf('cancelled', msg('apps.cancelled'), record.id) : undefined;
+  const problem = state === 'cancelled' ? problemOf('cancelled', cancelMessageOf(record), record.id) : undefined;
   return { kind: 'end', record: endOperation(record, problem, nowMs), isDrained };
 }
 
