@@ -141,5 +141,5 @@ export const notShared = {
     backups/tar-index:INDEX_BYTES_MAX metrics/paths:ROUTE_PATHS_MAX metrics/ring-file:UNWRITTEN_POINTS_MAX metrics/ring-file:WAITING_MAX
     standbys/succession:RETIRED_MAX databases/container-tasks:DUMP_BYTES_MAX databases/databases:OLD_COPIES_MAX
     volumes/worker-calls:WRITES_PER_MINUTE_MAX
-    volumes/move-source:LIVE_PASSES_MAX volumes/volume-steps:PERFORMERS_MAX volumes/rsync-volume-files:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,
+    volumes/move-source:LIVE_PASSES_MAX volumes/move-volume:ROUNDS_MAX volumes/volume-steps:PERFORMERS_MAX volumes/rsync-volume-files:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,
 };

@@ -59,7 +59,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'traffic/network': `dataplane host-resolvers network-extension core/address-plan core/build-rules core/check-attachments
     core/desired-state core/network-checks core/network-state core/networks core/prefer-zone core/ruleset
     core/database-links core/floating core/literals core/network-model core/public-dns`,
-  'foundation/operations': `change-operation host-tasks journal op operation-kind run-operation
+  'foundation/operations': `change-operation host-tasks op operation-kind run-operation
     step-scope steps core/`,
   'workloads/placement': `core/host-ties auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
     core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms core/trusted-bid

@@ -40,6 +40,7 @@ export class EngineFixture {
   forgedResponse: object | undefined;
   /** Fails every write before it is computed. */
   writeError: ShoalError | undefined;
+  readonly sent: unknown[] = [];
   writes = 0;
   largestBytes = 0;
   readonly #kind: OperationKind;
@@ -188,7 +189,8 @@ export class EngineFixture {
             : this.#queue.run(key, async () => this.#store(writes(), hostId)),
       },
       runner: {
-        run: async (_command: unknown, { idempotencyKey }: { idempotencyKey: string }) => {
+        run: async (command: unknown, { idempotencyKey }: { idempotencyKey: string }) => {
+          this.sent.push(command);
           this.commandKeys.push(idempotencyKey);
           return {};
         },
