@@ -202,7 +202,7 @@ describe('after a partition', () => {
 
   it('a later change of the settings has not brought back a time to live', across(keepForEver, describeStack, hasBoth));
 
-  it('a deploy that one side continued is cancelled if the other has removed its stack', () =>
+  it('a deploy that one side continued is superseded if the other has removed its stack', () =>
     onMesh(options, async (mesh) => {
       const { catalog } = mesh.host(1).services;
       const first = (await begin(mesh, 1, await stackOn(mesh).commandOf({ web: '' }))) as OperationId;

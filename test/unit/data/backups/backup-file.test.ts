@@ -89,7 +89,7 @@ it('restores unknown kinds, but no members, join tokens, sessions or running wor
   const store = await LevelStore.open(join(dataDir, 'store'));
   const records = await Array.fromAsync(storedRecords(store)).finally(() => store.close());
   const values = Object.fromEntries(records.map(({ key, value }) => [key, JSON.parse(value)]));
-  expect(values).toMatchObject({ ...kept, 'operations/1': { state: 'cancelled' } });
+  expect(values).toMatchObject({ ...kept, 'operations/1': { state: 'superseded' } });
   expect(Object.keys(dropped).filter((key) => key in values)).toEqual([]);
   await expect(restore()).rejects.toMatchObject({ code: 'already-exists' });
 });
