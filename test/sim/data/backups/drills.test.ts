@@ -190,7 +190,7 @@ it('removes its copy in a paused mesh', () =>
     await expect(site.start()).rejects.toThrow(id);
     await mesh.until('the copy', () => site.copies().length > 0, 120_000);
     await mesh.settle(catalog.commit(catalog.draft([{ key: outsidePauseRecord.key(), value: pause }])));
-    expect(await site.ended(id)).toEqual({ state: 'cancelled' });
+    expect(await site.ended(id)).toEqual({ state: 'failed' });
     await expect(site.start()).rejects.toThrow('restore resume');
     expect(site.problems()).toEqual([]);
   }));

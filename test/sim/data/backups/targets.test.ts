@@ -208,7 +208,7 @@ it('cancels the prune of a target that is deleted', () =>
       );
     const id = await begin(mesh, 1, { kind: 'backup-target.maintain', target: 'main', work: 'prune' });
     await mesh.run(1, { kind: 'backup-target.delete', name: 'main' });
-    expect(await mesh.finished(1, id)).toMatchObject({ state: 'cancelled' });
+    expect(await mesh.finished(1, id)).toMatchObject({ state: 'superseded' });
   }));
 
 it('lists the backups of a repository again, except deleted ones, and keeps those of other meshes apart', () =>

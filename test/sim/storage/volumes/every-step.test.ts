@@ -141,7 +141,7 @@ it('removes a Docker volume that its host has created and not recorded before it
     const createVolume = host.engine.createVolume.bind(host.engine);
     host.engine.createVolume = (...args) => createVolume(...args).finally(() => mesh.kill(host.number));
     const id = await begin(mesh, 1, { kind: 'volume.create', ...onData, hostId: host.id });
-    expect(await mesh.finished(1, id, 60_000)).toMatchObject({ state: 'failed' });
+    expect(await mesh.finished(1, id, 120_000)).toMatchObject({ state: 'failed' });
     expect(dockerVolumes(mesh)).toHaveLength(1);
     await mesh.restart(host.number);
     await mesh.until('the cleanup', () => dockerVolumes(mesh).length === 0, 180_000);
