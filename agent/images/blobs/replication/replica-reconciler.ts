@@ -147,13 +147,13 @@ export class ReplicaReconciler {
       excessBytes -= blob.sizeBytes;
     }
     if (surplus.length === 0) return;
-    await this.#handOff(surplus, WRITE_COPIES);
+    await this.#deps.replication.handOff(surplus);
+    await this.#unpinHandedOff(surplus, WRITE_COPIES);
   }
 
-  /** Gives replicas to other hosts, and unpins those that at least `copies` of them have pinned. */
-  async #handOff(surplus: readonly SizedBlob[], copies: number): Promise<void> {
+  /** Unpins the replicas that at least `copies` other hosts have pinned. */
+  async #unpinHandedOff(surplus: readonly SizedBlob[], copies: number): Promise<void> {
     const { replication, peers } = this.#deps;
-    await replication.handOff(surplus, 1);
     const digests = surplus.map(({ digest }) => digest);
     const located = await replication.locate(digests);
     const pinnedHoldersOf = (digest: Digest) =>
@@ -216,7 +216,9 @@ export class ReplicaReconciler {
       .filter((digest) => mayRelease(digest) && localIndex.isPinned(digest))
       .slice(0, HANDED_OFF_MAX)
       .map((digest) => ({ digest, sizeBytes: localIndex.sizeOf(digest) ?? 0 }));
-    if (unconfirmed.length > 0) await this.#handOff(unconfirmed, 1);
+    if (unconfirmed.length === 0) return;
+    await replication.handOff(unconfirmed, { asksAssigned: true });
+    await this.#unpinHandedOff(unconfirmed, 1);
   }
 
   async #unpin(digests: readonly Digest[]): Promise<void> {

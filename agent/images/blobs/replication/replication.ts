@@ -100,7 +100,7 @@ export class Replication {
    * Asks other hosts to store replicas that do not fit on this host, unless the blob has enough replicas already. It starts at a
    * random blob and stops at the first one that no host has space for.
    */
-  async handOff(blobs: readonly SizedBlob[], copiesMin = 0): Promise<void> {
+  async handOff(blobs: readonly SizedBlob[], { asksAssigned = false } = {}): Promise<void> {
     const { peers, clock, log } = this.#deps;
     const located = await this.locate(blobs.map(({ digest }) => digest));
     const first = Math.floor(clock.random() * blobs.length);
@@ -110,8 +110,9 @@ export class Replication {
       const holders = located.get(blob.digest)?.holders ?? [];
       const wanted = peers.holdersOf(blob.digest);
       const pinnedHosts = holders.filter(({ hostId, isPinned }) => isPinned && !excluded.includes(hostId));
-      if (holders.length === 0 || pinnedHosts.length >= Math.max(wanted.length, copiesMin)) continue;
-      const passedOver = [...wanted, ...excluded, ...pinnedHosts.map(({ hostId }) => hostId)];
+      if (holders.length === 0 || pinnedHosts.length >= wanted.length) continue;
+      // Assigned holders fetch their replicas by themselves, except those that the bucket replaces.
+      const passedOver = [...(asksAssigned ? [] : wanted), ...excluded, ...pinnedHosts.map(({ hostId }) => hostId)];
       const [next] = peers.nextFor(blob.digest, passedOver, 1);
       if (next === undefined) continue;
       try {

@@ -243,8 +243,11 @@ it(
     await inBucket(mesh, next);
     await mesh.advance(2_000);
     mesh.upstream.s3.down.add('images');
-    // The leases of the push end, so that the blobs have no assigned holders.
+    // The leases of the push end. No host then fetches a replica that the bucket replaces.
     await mesh.advance(5 * MINUTE);
+    await mesh.host(2).layers.pin(blobsOf(next), false);
+    await mesh.host(2).layers.remove(blobsOf(next));
+    await replicas(mesh, next, 1);
     const drain = { kind: 'host.drain', hostId: mesh.host(1).id, deadlineMs: 30 * MINUTE } as const;
     const id = await begin(mesh, 2, { ...drain, moves: [] });
     expect(await mesh.finished(2, id, 10 * MINUTE)).toMatchObject({ state: 'succeeded' });
