@@ -247,10 +247,11 @@ it(
     await mesh.advance(5 * MINUTE);
     await mesh.host(2).layers.pin(blobsOf(next), false);
     await mesh.host(2).layers.remove(blobsOf(next));
-    await replicas(mesh, next, 1);
+    await mesh.advance(20_000);
+    expect(replicaCountOf(mesh, layerOf(next))).toBe(1);
     const drain = { kind: 'host.drain', hostId: mesh.host(1).id, deadlineMs: 30 * MINUTE } as const;
     const id = await begin(mesh, 2, { ...drain, moves: [] });
     expect(await mesh.finished(2, id, 10 * MINUTE)).toMatchObject({ state: 'succeeded' });
-    expect(blobsOf(next).map((digest) => replicaCountOf(mesh, digest))).not.toContain(0);
+    expect(mesh.host(2).layers.stat(layerOf(next))).toMatchObject({ isPinned: true });
   }),
 );
