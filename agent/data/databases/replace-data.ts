@@ -9,7 +9,7 @@ import type { Op } from '../../foundation/operations/op.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { inTurn } from '../../stacks/deploys/delete-parts.ts';
 import type { Replacement } from '../../storage/volumes/core/database-owners.ts';
 import { databaseImport, databaseUpgrade } from '../../storage/volumes/core/database-owners.ts';
@@ -37,7 +37,7 @@ import { restartClients } from './passwords/restart-clients.ts';
 
 const UPLOAD_WAIT_MS = 120_000;
 /** A server may build indexes for hours after the last byte, so a load has no time limit. Users can cancel it. */
-const LOAD = { timeoutMs: Number.POSITIVE_INFINITY };
+const LOAD = LONG_TIMEOUT;
 
 /** Runs an operation only with a majority. A minority must not return to the old data while the majority switches to the new. */
 export const onSteward = { stewardKey: ({ stack = '' }) => stewardKeyOf(stack), quorum: 'majority' } as const;

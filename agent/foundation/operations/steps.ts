@@ -78,6 +78,9 @@ export interface StepOptions {
   retry?(error: ShoalError, attempt: number): number | undefined;
 }
 
+/** No step goes without progress for longer than a day, whatever limit it has computed. */
+const limitOf = ({ timeoutMs = TIMEOUT_MS }: StepOptions): number => Math.min(timeoutMs, LONG_TIMEOUT.timeoutMs);
+
 /** Where a step is: within which steps, and what stops it. */
 export interface Place {
   readonly path: StepPath;
@@ -211,7 +214,7 @@ export abstract class StepRunner<Scope extends Attempt> {
       await journal.save();
       const key = `${this.place.key}/${path.at(-1)}#${attempt}`;
       const place = { path, key, signal, isUndo };
-      using step = this.scopeOf(place, options.timeoutMs ?? TIMEOUT_MS);
+      using step = this.scopeOf(place, limitOf(options));
       try {
         return { value: await work(step), summary: step.summary };
       } catch (thrown) {
@@ -235,7 +238,9 @@ export abstract class StepRunner<Scope extends Attempt> {
     }
   }
 
-  #storeStart(path: StepPath, { facts, timeoutMs }: StepOptions): void {
+  #storeStart(path: StepPath, options: StepOptions): void {
+    const { facts } = options;
+    const timeoutMs = options.timeoutMs && Math.ceil(limitOf(options));
     this.setState(path, 'running', { isUndo: this.place.isUndo || undefined, timeoutMs });
     if (facts !== undefined) this.setFacts(facts);
   }
