@@ -3,6 +3,7 @@ import { Ledger } from './checks/ledger.ts';
 import { OperationWatch } from './checks/operations.ts';
 import { ReplicaStateWatch } from './checks/replica-states.ts';
 import { RightsWatch } from './checks/rights.ts';
+import { WaitWatch } from './checks/waits.ts';
 import { Client, isAccepted } from './client.ts';
 import { Dice } from './dice.ts';
 import type { Kinds } from './intent/carry-over.ts';
@@ -35,6 +36,7 @@ export class Run {
   readonly permits = new Permits();
   readonly ledger = new Ledger(this);
   readonly operations = new OperationWatch(this);
+  readonly waits = new WaitWatch(this);
   readonly rights = new RightsWatch(this);
   readonly replicaStates = new ReplicaStateWatch(this);
   readonly intent = new IntentWatch(this);

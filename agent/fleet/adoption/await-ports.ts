@@ -27,6 +27,8 @@ export async function awaitPorts(
   { options }: ChangeSet,
   ports: readonly AppPort[],
 ): Promise<void> {
+  const [firstPort] = ports;
+  if (firstPort === undefined) return;
   const deadlineMs = options?.healthyDeadlineMs ?? HEALTHY_DEADLINE_MS;
   const containersOf = ({ app }: AppPort) => view.containersOf(stack, app);
   const agesMs = ports.flatMap(containersOf).map(({ startedAt }) => (startedAt ? elapsedMs(clock, startedAt) : 0));
@@ -43,7 +45,9 @@ export async function awaitPorts(
     const params = { app, project, port: String(port), duration: formatDuration(deadlineMs), listening };
     throw new ShoalError('container-unhealthy', msg('adoption.port-closed', params));
   };
-  const what = () =>
-    closed[0] && msg('adoption.waiting-for-port', { app: closed[0].app, port: String(closed[0].port) });
+  const what = () => {
+    const { app, port } = closed[0] ?? firstPort;
+    return msg('adoption.waiting-for-port', { app, port: String(port) });
+  };
   await step.wait(what, haveOpened, { timeoutMs: 2 * deadlineMs, intervalMs: POLL_MS });
 }

@@ -12,7 +12,7 @@ import { defineHostTask } from '../../foundation/operations/host-tasks.ts';
 import type { Op } from '../../foundation/operations/op.ts';
 import { defineOperation, type OperationKind } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import type { ChangeSet } from '../../stacks/deploys/core/change-set.ts';
 import { stackOperationType } from '../../stacks/deploys/core/operation-types.ts';
 import { deployStepsOf, performDeploy, stackSequence } from '../../stacks/deploys/deploy-stack.ts';
@@ -95,7 +95,7 @@ export function defineAdoptionOperations(
     ],
     async run(op) {
       let before = { stoppedAtMs: 0, ports: [] as AppPort[] };
-      op.undo('start-old-containers', startOld(op), NO_TIMEOUT);
+      op.undo('start-old-containers', startOld(op), LONG_TIMEOUT);
       const stopOld = async (changes: ChangeSet) => {
         // Docker has the layers, but not yet under the names of the mesh's registry.
         const images = changes.document.apps
@@ -155,7 +155,7 @@ export function defineAdoptionOperations(
         }),
       );
       await removeStack(op, 'delete-apps');
-      await op.step('start-old-containers', startOld(op), NO_TIMEOUT);
+      await op.step('start-old-containers', startOld(op), LONG_TIMEOUT);
       await removeStack(op, 'delete-stack');
     },
   });

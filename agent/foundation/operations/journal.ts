@@ -1,6 +1,5 @@
-import { ShoalError } from '../../../protocol/errors.ts';
+import { isTemporary, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { msg } from '../../../protocol/messages/message.ts';
 import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Stored } from '../catalog/catalog.ts';
 import { timestamp, type Write } from '../catalog/core/verdict.ts';
@@ -11,7 +10,7 @@ import { backoffMs } from '../lib/core/backoff.ts';
 import { pause } from '../lib/pause.ts';
 import { ignore } from '../mesh/byte-streams.ts';
 import type { MeshServices } from '../mesh/index.ts';
-import { operationWrite, transientCodes } from './core/lifecycle.ts';
+import { cancelMessageOf, operationWrite } from './core/lifecycle.ts';
 import { fitSteps, sizeBytesOf } from './core/steps.ts';
 
 /** How long the end of a step waits for the start of the next one, so that one write stores both. */
@@ -19,9 +18,6 @@ const STATE_DELAY_MS = 20;
 const PROGRESS_DELAY_MS = 1_000;
 /** Every member receives each write, so a large record waits longer. The start of a step never waits. */
 const WRITTEN_BYTES_PER_MS = 100;
-
-export const isTransient = (error: unknown): boolean =>
-  error instanceof ShoalError && transientCodes.includes(error.code);
 
 /** Stops this member's run of an operation without a result. It is no ShoalError, so that no step takes it for a failure. */
 class Interrupted extends Error {}
@@ -97,7 +93,7 @@ export class Journal implements Disposable {
     const stored = this.#deps.catalog.get(key);
     const isOwn = stored?.revision === revision || stored?.revision.endsWith(this.#deps.hostId);
     if (!isOwn || stored?.value.state !== 'running' || !this.#mayRun()) this.interrupt();
-    if (stored?.value.cancelRequested) this.#cancel.abort(new ShoalError('cancelled', msg('apps.cancelled')));
+    if (stored?.value.cancelRequested) this.#cancel.abort(new ShoalError('cancelled', cancelMessageOf(stored.value)));
     return this.signal.aborted ? undefined : stored?.value;
   }
 
@@ -175,7 +171,7 @@ export class Journal implements Disposable {
         return;
       } catch (error) {
         this.#unsaved = 'state';
-        if (!isTransient(error)) throw error;
+        if (!isTemporary(error)) throw error;
       }
       await pause(this.#deps.clock, backoffMs(attempt, 250, 5_000), this.signal);
       this.signal.throwIfAborted();

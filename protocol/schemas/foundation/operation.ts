@@ -158,7 +158,8 @@ export const OperationState = Type.Union([
   Type.Literal('running'),
   Type.Literal('succeeded'),
   Type.Literal('failed'),
-  Type.Literal('cancelled'),
+  Type.Literal('cancelled', { description: 'A user has cancelled it.' }),
+  Type.Literal('superseded', { description: 'A later request has replaced it.' }),
 ]);
 export type OperationState = Type.Static<typeof OperationState>;
 
@@ -173,6 +174,8 @@ const common = {
   actor: Type.String({ maxLength: 128 }),
   acceptedBy: HostIdSchema,
   cancelRequested: Type.Optional(Type.Boolean()),
+  /** True if Shoal, and no user, has requested the cancellation. The operation then ends as `superseded`. */
+  isWithdrawn: Type.Optional(Type.Boolean()),
   /** True from its point of no return. It then cannot be cancelled. */
   isCommitted: Type.Optional(Type.Boolean()),
   /** What no other operation may use while this one runs, such as `volume data`. That of another stack starts with `STACK/`. */

@@ -22,7 +22,7 @@ import { operationError, watchOperation } from '../../watch.ts';
 
 const UPGRADE = 'mesh-upgrade';
 const PREEMPTIONS_SHOWN = 10;
-const STATES: readonly Operation['state'][] = ['running', 'succeeded', 'failed', 'cancelled'];
+const STATES: readonly Operation['state'][] = ['running', 'succeeded', 'failed', 'cancelled', 'superseded'];
 
 interface ListFlags {
   readonly app?: string;

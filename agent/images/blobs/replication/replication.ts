@@ -1,5 +1,5 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import { type ErrorCode, ShoalError } from '../../../../protocol/errors.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { PINNED_SHARE_MAX } from '../../../../protocol/schemas/images/image.ts';
@@ -19,8 +19,6 @@ import type { LocalBlobIndex } from './local-blob-index.ts';
 export const copyTimeoutMs = (sizeBytes: number): number => keepCall.timeoutMs + Math.ceil(sizeBytes / 125);
 /** How many hosts may be skipped when placing one replica. */
 const SKIPPED_MAX = 8;
-/** Errors that are specific to one host, so another host may succeed. */
-const HOST_SPECIFIC_ERRORS: readonly ErrorCode[] = ['not-stored', 'host-unreachable', 'not-ready'];
 /** Shorter than the duration of a lease. */
 const LEASE_RENEWAL_MS = 30_000;
 /** Long enough to outlast a running sweep, which uses the last-use times from when it started. */
@@ -102,7 +100,7 @@ export class Replication {
    * Asks other hosts to store replicas that do not fit on this host, unless the blob has enough replicas already. It starts at a
    * random blob and stops at the first one that no host has space for.
    */
-  async handOff(blobs: readonly SizedBlob[]): Promise<void> {
+  async handOff(blobs: readonly SizedBlob[], { asksAssigned = false } = {}): Promise<void> {
     const { peers, clock, log } = this.#deps;
     const located = await this.locate(blobs.map(({ digest }) => digest));
     const first = Math.floor(clock.random() * blobs.length);
@@ -113,7 +111,8 @@ export class Replication {
       const wanted = peers.holdersOf(blob.digest);
       const pinnedHosts = holders.filter(({ hostId, isPinned }) => isPinned && !excluded.includes(hostId));
       if (holders.length === 0 || pinnedHosts.length >= wanted.length) continue;
-      const passedOver = [...wanted, ...excluded, ...pinnedHosts.map(({ hostId }) => hostId)];
+      // Assigned holders fetch their replicas by themselves, except those that the bucket replaces.
+      const passedOver = [...(asksAssigned ? [] : wanted), ...excluded, ...pinnedHosts.map(({ hostId }) => hostId)];
       const [next] = peers.nextFor(blob.digest, passedOver, 1);
       if (next === undefined) continue;
       try {
@@ -330,7 +329,7 @@ export class Replication {
         return;
       } catch (error) {
         const [next] = peers.nextFor(digest, passedOver, 1);
-        const isHostSpecific = error instanceof ShoalError && HOST_SPECIFIC_ERRORS.includes(error.code);
+        const isHostSpecific = error instanceof ShoalError && (error.outage === 'host' || error.outage === 'disk');
         if (!isHostSpecific || next === undefined || passed === SKIPPED_MAX) throw error;
         passedOver.push(next);
         asked = next;

@@ -235,3 +235,23 @@ it(
     expect((await status(mesh)).problems).toMatchObject([{ codedDetail: { code: 'storage.bucket-inherited' } }]);
   }),
 );
+
+it(
+  'drains a host while the bucket is down, and keeps a replica of what the bucket cannot confirm',
+  withBucket(async (mesh) => {
+    await push(mesh, 1, next, 'team/app', '2');
+    await inBucket(mesh, next);
+    await mesh.advance(2_000);
+    mesh.upstream.s3.down.add('images');
+    // The leases of the push end. No host then fetches a replica that the bucket replaces.
+    await mesh.advance(5 * MINUTE);
+    await mesh.host(2).layers.pin(blobsOf(next), false);
+    await mesh.host(2).layers.remove(blobsOf(next));
+    await mesh.advance(20_000);
+    expect(replicaCountOf(mesh, layerOf(next))).toBe(1);
+    const drain = { kind: 'host.drain', hostId: mesh.host(1).id, deadlineMs: 30 * MINUTE } as const;
+    const id = await begin(mesh, 2, { ...drain, moves: [] });
+    expect(await mesh.finished(2, id, 10 * MINUTE)).toMatchObject({ state: 'succeeded' });
+    expect(mesh.host(2).layers.stat(layerOf(next))).toMatchObject({ isPinned: true });
+  }),
+);

@@ -40,6 +40,7 @@ export class EngineFixture {
   forgedResponse: object | undefined;
   /** Fails every write before it is computed. */
   writeError: ShoalError | undefined;
+  readonly sent: unknown[] = [];
   writes = 0;
   largestBytes = 0;
   readonly #kind: OperationKind;
@@ -177,6 +178,7 @@ export class EngineFixture {
         conditions: () => ({ majority: true }),
         host: () => this.host,
         abilitiesOf: () => MEMBER_ABILITIES,
+        hosts: () => [],
         nameOf: () => 'h2',
         stewardOf: () => hostId,
       },
@@ -187,7 +189,8 @@ export class EngineFixture {
             : this.#queue.run(key, async () => this.#store(writes(), hostId)),
       },
       runner: {
-        run: async (_command: unknown, { idempotencyKey }: { idempotencyKey: string }) => {
+        run: async (command: unknown, { idempotencyKey }: { idempotencyKey: string }) => {
+          this.sent.push(command);
           this.commandKeys.push(idempotencyKey);
           return {};
         },

@@ -23,7 +23,7 @@ const fail = (): never => {
   throw new ShoalError('conflict', verbatim('refused'));
 };
 const sleep = (ms: number) => (step: StepScope) => step.sleep(verbatim('sleeping'), ms);
-const forever = sleep(Number.POSITIVE_INFINITY);
+const forever = sleep(86_400_000);
 /** Works without a wait and without progress until it is stopped. */
 const hang = ({ signal }: Pick<StepScope, 'signal'>) =>
   new Promise<never>((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
@@ -160,9 +160,22 @@ describe('a step', () => {
     const wait = (step: StepScope) => step.wait(verbatim('the tide'), () => false, { timeoutMs: 5_000 });
     const engine = engineOf(async (op) => void (await op.step('check a', wait, { timeoutMs: 1_000 })));
     await engine.start(4_000);
-    expect(engine.shown.waiting).toMatchObject({ detail: 'the tide', since: engine.record.createdAt });
+    expect(engine.shown.waiting).toMatchObject({
+      detail: 'the tide',
+      since: engine.record.createdAt,
+      until: new Date(Date.parse(engine.record.createdAt) + 5_000).toISOString(),
+    });
     await engine.clock.advance(2_000);
     expect(engine.record.problem?.detail).toMatch(/^Timed out .* the tide/);
+  });
+
+  it('withdraws the child that it cancels after a failure, because no user has asked for that', async () => {
+    const engine = engineOf(async (op) => {
+      op.undo('stop a', (step) => step.send({ kind: 'operation.cancel', operationId: op.record.id, stewardKey: 'a' }));
+      await op.step('check a', fail);
+    });
+    await engine.start(1_000);
+    expect(JSON.stringify(engine.sent)).toContain('"isWithdrawn":true');
   });
 
   it('sends its commands with new keys in each attempt, and with the same ones on a new steward', async () => {
@@ -203,7 +216,7 @@ describe('a step', () => {
 });
 
 it.each([
-  [false, 'cancelled'],
+  [false, 'interrupted'],
   [true, 'done'],
 ])('steps side by side fail with the cause (keepsGoing: %s)', async (keepsGoing, state) => {
   const engine = engineOf(async (op) => {

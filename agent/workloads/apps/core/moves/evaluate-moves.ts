@@ -7,7 +7,7 @@ import type { ContainerState, Liveness } from '../../../../../protocol/schemas/f
 import type { MoveOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { StuckRecord } from '../../../../../protocol/schemas/workloads/move.ts';
 import { formatBytesRoundedDown } from '../../../../../protocol/units.ts';
-import { endOperation } from '../../../../foundation/operations/core/lifecycle.ts';
+import { cancelMessageOf, endOperation } from '../../../../foundation/operations/core/lifecycle.ts';
 import type { DrainVolumes } from '../deploy/version-volumes.ts';
 import { isAtRest, replicaStateOf } from '../replica-state.ts';
 
@@ -262,7 +262,7 @@ function ended(
   isDrained: boolean,
   nowMs: number,
 ): MoveDecision {
-  const problem = state === 'cancelled' ? problemOf('cancelled', msg('apps.cancelled'), record.id) : undefined;
+  const problem = state === 'cancelled' ? problemOf('cancelled', cancelMessageOf(record), record.id) : undefined;
   return { kind: 'end', record: endOperation(record, problem, nowMs), isDrained };
 }
 
