@@ -162,9 +162,11 @@ export function runnerOf({ world }: Run, api: Api): Runner {
 
 /** An app can outlive its service, and mount a volume that the source has created. In another mesh, that app creates the volume. */
 const withoutMountedVolumes = (found: string, wanted: string): string =>
-  found.replace(/^ {6}(\S+-peer-\w+): \{\}\n/gm, (entry, name) =>
-    wanted.includes(name) && !wanted.includes(entry) ? '' : entry,
-  );
+  found
+    .replace(/^ {6}(\S+-peer-\w+): \{\}\n/gm, (entry, name) =>
+      wanted.includes(name) && !wanted.includes(entry) ? '' : entry,
+    )
+    .replace(/^ {4}volumes:\n(?! {6})/gm, '');
 
 /** A renamed stack keeps its first namespace. In another mesh it is a new stack, whose first build claims that of its name. */
 function withoutNewNamespaces(found: string, wanted: string): string {

@@ -110,8 +110,10 @@ export async function nothingIsListed(run: Run): Promise<Doubt | undefined> {
     );
   for (const host of run.members) {
     const wrong = flatten(await run.client('admin', host).list('listProblems')).find(
-      ({ kind, subject }) =>
+      ({ kind, subject, detail, evidence }) =>
         !HISTORY.test(kind) &&
+        // After a transfer, replication stays stopped until the new owner sets a target.
+        !(kind === 'image.replication' && `${detail}${evidence?.detail}`.includes('has a new owner')) &&
         !crashing.has(subject.replace(/^[^/]+/, firstNameOf)) &&
         !isOfMissingReplica(kind, subject),
     );

@@ -32,10 +32,12 @@ export class WaitWatch {
     if (name === CANCEL || indirectCancels.includes(name)) this.#cancels.push({ atMs: this.#run.world.nowMs(), id });
   }
 
-  checkRunning({ id, kind, steps, done, waiting }: Operation): void {
+  checkRunning({ id, kind, steps, done, waiting, steward }: Operation): void {
     const { world, journal, mesh } = this.#run;
     const nowMs = world.nowMs();
-    const text = JSON.stringify([done, steps.map(({ name, state, phase, bytes }) => [name, state, phase, bytes])]);
+    const shown = steps.map(({ name, state, phase, bytes }) => [name, state, phase, bytes]);
+    // A new steward begins the current step again.
+    const text = JSON.stringify([done, steward, shown]);
     const before = this.#progress.get(id);
     const atMs = before?.text === text ? before.atMs : nowMs;
     this.#progress.set(id, { text, atMs });

@@ -110,7 +110,7 @@ it('does not roll a crashed app back to a version whose grant is gone', async ()
   engine.exit(running?.engineId ?? '', 1);
   await mesh.advance(10_000);
   expect(version('bait').spec.pid).toBeUndefined();
-  expect(await cli('event ls --stack bait')).toContain('was not rolled back to version 1');
+  expect(await cli('event ls --stack bait')).toContain('was not rolled back to v1');
 });
 
 it('starts nothing from the bin after a revocation, by an undelete or by a restore', async () => {
