@@ -4,6 +4,7 @@ import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
 import type { FieldChange } from '../../../protocol/schemas/stacks/stack-review.ts';
 import { routeAddressKeyOf } from '../../../protocol/traffic/route-syntax.ts';
 import { staleReason } from '../../../protocol/workloads/container-status.ts';
+import { isStoppedByUser } from '../../../protocol/workloads/stopped-replicas.ts';
 import { whyRouteIsTaken } from '../stack/taken-routes.ts';
 import { keysOf, type Runner, type Values } from './kind.ts';
 import { partOfOverride } from './kinds/app-routes.ts';
@@ -80,8 +81,8 @@ async function strayOverrides({ name, overrides = [] }: Stack, find: Lookup, mes
   return { stray, held };
 }
 
-const isStoppedByUser = (container: Container): boolean =>
-  container.wanted === 'stopped' && !('suspendedAt' in container) && staleReason(container) === undefined;
+const isStoppedNow = (container: Container): boolean =>
+  isStoppedByUser(container) && staleReason(container) === undefined;
 
 /** Lists the stopped containers of the apps that the files describe. An operation of the stack stops containers by itself. */
 async function stoppedContainers(stack: Stack, find: Lookup, mesh: Mesh): Promise<Container[]> {
@@ -91,7 +92,7 @@ async function stoppedContainers(stack: Stack, find: Lookup, mesh: Mesh): Promis
   const isDescribed = (app: string) =>
     isAppOfSource(stack, app) ? find(name, 'source') : (find(name, 'apps', app) ?? find(name, 'databases', app));
   return (await mesh.list('listContainers', { query: { stack: name } })).filter(
-    (each) => isStoppedByUser(each) && !runsToEnd(each.app) && isDescribed(each.app),
+    (each) => isStoppedNow(each) && !runsToEnd(each.app) && isDescribed(each.app),
   );
 }
 
@@ -207,7 +208,7 @@ function startStep(stack: string, app: string, containers: readonly Container[],
     async run() {
       // An earlier step may have replaced them.
       const current = await api.list('listContainers', { query: { stack, app } });
-      for (const { id, replica } of current.filter(isStoppedByUser))
+      for (const { id, replica } of current.filter(isStoppedNow))
         if (containers.some((each) => each.replica === replica))
           await api.call('actOnContainer', { params: { container: id, verb: 'start' }, body: {} });
     },

@@ -145,6 +145,13 @@ export const isOwnPart = ({ others = [] }: Stack, kind: StackPart['kind'], name:
 export const isOverridden = ({ overrides = [] }: Stack, app: string, field: string): boolean =>
   overrides.some((each) => each.app === app && `${each.field}.`.startsWith(`${withoutUnit(field)}.`));
 
-/** Checks whether a network is the own one of a Compose project, and no user has set anything for it. */
-export const isOfCompose = ({ name, apps, allowList }: Network): boolean =>
-  allowList === undefined && apps.length > 0 && apps.every((app) => name.startsWith(`${app.split('/')[0]}--`));
+/**
+ * Checks whether a network is the own one of a Compose project, and no user has set anything for it. If all its apps have outlived
+ * their services, no source would create it in another mesh.
+ */
+export function isOfCompose({ name, apps, allowList }: Network, stacks: readonly Stack[]): boolean {
+  const users = apps.map((path) => path.split('/'));
+  const isOwnApp = ([stack, app = '']: readonly string[]) =>
+    stacks.some((each) => each.name === stack && isOwnPart(each, 'app', app));
+  return allowList === undefined && !users.every(isOwnApp) && users.every(([stack]) => name.startsWith(`${stack}--`));
+}

@@ -133,6 +133,9 @@ export async function checkExport(run: Run): Promise<void> {
       if (mode === 'job' || deployments.length === 0) kinds.delete(stack);
     for (const { stack, status } of await run.admin().list('listDatabases'))
       if (status === 'removed') kinds.delete(stack);
+    // A first deploy that was undone leaves its stored changes, but no source.
+    for (const [stack, { source }] of Object.entries<{ source?: object }>(parse(text).stacks ?? {}))
+      if (source && !['files', 'git', 'template'].some((key) => key in source)) kinds.delete(firstNameOf(stack));
     run.exported = { text, kinds };
   }
 }

@@ -106,12 +106,13 @@ const networks = defineKind({
   resets: { internal: false },
   needs: 'network.create',
   routes: ['createNetwork', 'deleteNetwork'],
-  read: async (mesh) =>
-    (await mesh.list('listNetworks')).flatMap((network) =>
-      network.stack
-        ? []
-        : { names: [network.name], values: network, usedBy: network.apps, only: isOfCompose(network) ? [] : undefined },
-    ),
+  async read(mesh) {
+    const stacks = await mesh.allStacks();
+    return (await mesh.list('listNetworks')).flatMap((network) => {
+      const only = isOfCompose(network, stacks) ? [] : undefined;
+      return network.stack ? [] : { names: [network.name], values: network, usedBy: network.apps, only };
+    });
+  },
   async review(update) {
     refuseChange(update, ['description', 'internal', 'macvlan'], 'give the network a new name');
     return {};

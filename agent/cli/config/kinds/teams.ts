@@ -172,7 +172,9 @@ const ownersOf = (kind: OwnedKind): Kind =>
     async read(mesh) {
       const stacks = kind === 'stack' ? await mesh.list('listStacks') : [];
       const networks = kind === 'network' ? await mesh.list('listNetworks') : [];
-      const derived = [...stacks.filter(whyTemporary), ...networks.filter(isOfCompose)].map(({ name }) => name);
+      const withParts = kind === 'network' ? await mesh.allStacks() : [];
+      const ofCompose = networks.filter((network) => isOfCompose(network, withParts));
+      const derived = [...stacks.filter(whyTemporary), ...ofCompose].map(({ name }) => name);
       const owned = mesh.teams.flatMap((team) => team.owned.filter((each) => each.kind === kind));
       return Promise.all(
         owned.map(async (each) => {

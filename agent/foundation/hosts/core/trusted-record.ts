@@ -92,7 +92,8 @@ export function trustedRecord(record: HostRecord, { name, labels, assignments, s
 /** The fields of a container that come from the worker, or from `withTrustedNetwork`. A field that is not named here is dropped. */
 const REPORTED_FIELDS: ReadonlySet<string> = new Set([
   ...(['engineId', 'ports', 'createdAt', 'startedAt'] as const),
-  ...(['phase', 'wanted', 'health', 'ready', 'isLeftUnhealthy', 'isOverdue', 'changedFiles', 'pull'] as const),
+  ...(['phase', 'wanted', 'suspendedAt', 'health', 'ready'] as const),
+  ...(['isLeftUnhealthy', 'isOverdue', 'changedFiles', 'pull'] as const),
   ...(['attempts', 'restarts', 'exitCode', 'lastCrash', 'reason', 'extras'] as const),
   ...(['address', 'hostname', 'roles', 'networks', 'networkMode'] as const),
 ] satisfies (keyof ContainerState)[]);

@@ -99,7 +99,7 @@ describe('after a partition', () => {
       mesh.partition([cut], othersOf(cut));
       expect(await mesh.finished(viaOther(cut), id)).toMatchObject({ state: 'succeeded' });
       await mesh.cancel(cut, id);
-      expect(await mesh.finished(cut, id, 120_000)).toMatchObject({ state: 'superseded' });
+      expect(await mesh.finished(cut, id, 120_000)).toMatchObject({ state: 'cancelled' });
       mesh.heal();
       await mesh.advance(20_000);
       expect(statesOf(mesh, id)).toEqual(['succeeded', 'succeeded', 'succeeded']);
@@ -119,7 +119,7 @@ describe('after a partition', () => {
       for (let count = 0; count < 30; count++)
         await mesh.settle(catalog.commit(catalog.draft([{ key, value: catalog.get(key)?.value }])));
       mesh.heal();
-      expect(await mesh.finished(viaOther(cut), id)).toMatchObject({ state: 'superseded' });
+      expect(await mesh.finished(viaOther(cut), id)).toMatchObject({ state: 'cancelled' });
     }));
 });
 
