@@ -120,7 +120,8 @@ export const applyActions: Readonly<Record<string, Action>> = {
         (await planOf(api, text, {}, {})).steps.filter(({ names }) => names[0] === params.stack);
       if ((await stepsOfStack().catch(ignoreRefusal))?.length !== 0) return;
       return {
-        command: `shoal export -o mesh && shoal scale ${stack}/web ${replicas + 1} && shoal apply -f mesh --yes`,
+        command: 'shoal apply -f mesh --yes',
+        note: `exported before ${stack}/web was scaled to ${replicas + 1}`,
         ...rollsOut(stack),
         async send() {
           const changes = { may: ofDeploy(stack), sets: { [`${stack} app web replicas`]: replicas } };

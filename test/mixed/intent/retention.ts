@@ -85,6 +85,14 @@ const routeMayGo: Rule = ({ after, requests, everHad }, words) => {
   return wasInBin && isShared && !after.facts.has(words.join(' '));
 };
 
+/** The empty volumes of an app's first deploy go shortly after that has failed. `data survives` checks that they were empty. */
+const volumeMayGo: Rule = ({ before, requests, allRequests }, [stack]) =>
+  allRequests.some((each) => {
+    const { stack: deployed, app } = (each.request.params ?? {}) as Readonly<Record<string, string>>;
+    const isEarlier = each.route === 'deploy' && deployed === stack && !requests.includes(each);
+    return isEarlier && each.hasFailed === true && !before.facts.has(`${stack} app ${app} runs version`);
+  });
+
 const rules: Readonly<Record<string, Rule>> = {
   'mesh backup *': backupMayGo,
   '* app * version *': versionMayGo,
@@ -95,6 +103,7 @@ const rules: Readonly<Record<string, Rule>> = {
   '* app api': ({ before, everHad }, [stack]) =>
     !before.facts.has(`${stack} app api`) && everHad(`${stack} build-definition api`),
   '* app api runs image|digest': (period, [stack]) => period.everHad(`${stack} build-definition api`),
+  '* volume *': volumeMayGo,
   '* volume * old-copy *': ({ before, run }, words) => run.lost.has(before.facts.get(words.join(' ')) ?? ''),
 };
 
