@@ -97,7 +97,7 @@ class Caller {
 
   /** Forwards an abort. The call still settles with the target's result, because the work may already be done. */
   #cancel(id: number, reason: unknown): void {
-    const cancel: Request = { type: 'cancel', id, reason: packAs('cancelled', reason) };
+    const cancel: Request = { type: 'cancel', id, reason: packAs('interrupted', reason) };
     this.#port.postMessage(cancel);
     if (this.#open.get(id)?.result === undefined) this.#open.delete(id);
   }
