@@ -1,6 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { textMaskOf } from '../../protocol/foundation/mask-text.ts';
 import { guestView, HIDDEN, hideConfig, maskTexts } from '../foundation/access/core/hide-config.ts';
+import { maskQuotedOutput } from '../foundation/access/core/mask-output.ts';
 import { roleAllows } from '../foundation/access/core/roles.ts';
 import { type Actor, appResource, type Resource } from '../foundation/catalog/core/permission.ts';
 import type { AccessPolicy } from '../foundation/http/permission.ts';
@@ -27,6 +28,15 @@ export function accessPolicyOf(
     const parent = actor.teams?.length ? parentOf(resource) : undefined;
     return parent !== undefined && platform.access.may(actor, 'read', parent) ? parent : resource;
   };
+  const maskOf = (stack: string): ((text: string) => string) => {
+    try {
+      return textMaskOf(platform.stacks.knownValues(stack));
+    } catch (error) {
+      // This member cannot decrypt the stack's values yet.
+      if (error instanceof ShoalError) return () => HIDDEN;
+      throw error;
+    }
+  };
   return {
     may: (actor, action, resource) => platform.access.may(actor, action, resolve(actor, resource)),
     authorize: (actor, action, resource) => platform.access.authorize(actor, action, resolve(actor, resource)),
@@ -42,21 +52,13 @@ export function accessPolicyOf(
       if (stack !== undefined && !hasStackFilter) return body;
       return hideConfig(body, { mayRead, isMeshGuest: actor.role !== 'member' });
     },
-    present: (body, hasInternals) => platform.stacks.present(body, hasInternals),
+    present: (body, hasInternals) => maskQuotedOutput(platform.stacks.present(body, hasInternals), maskOf),
     maskFor(actor, resource) {
       const subject = parentOf(resource) ?? resource;
       if (!('stack' in subject && subject.stack && platform.access.may(actor, 'read', subject))) return undefined;
       const mask = textMaskOf(platform.stacks.knownValues(subject.stack));
       return (body) => maskTexts(body, mask);
     },
-    textMaskOf(stack) {
-      try {
-        return textMaskOf(platform.stacks.knownValues(stack));
-      } catch (error) {
-        // This member cannot decrypt the stack's values yet.
-        if (error instanceof ShoalError) return () => HIDDEN;
-        throw error;
-      }
-    },
+    textMaskOf: maskOf,
   };
 }

@@ -90,6 +90,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
 
 /** Lists the files that only the daemon may import: adapters, and what it needs to connect modules and restore a backup. */
 export const daemonOnlyFiles: Readonly<Record<string, string>> = {
+  'foundation/access': 'core/mask-output',
   'data/backups':
     'places/place places/restic/container-restic places/restic/address mesh-restore/read-offsite-backup mesh-restore/read-backup-file mesh-restore/saved-mesh mesh-restore/core/rejoined-records mesh-restore/core/restore-notes mesh-restore/core/restored-records',
   'stacks/builds': 'deps builder/docker-image-builder source/git-program source/resolve-through-firewall',
