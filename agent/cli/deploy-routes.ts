@@ -6,6 +6,7 @@ import { formatRoute } from '../../protocol/traffic/route-syntax.ts';
 import { CliError } from './cli-error.ts';
 import type { Api, ApiResult } from './client/api.ts';
 import type { AppName } from './parse/values.ts';
+import { notePortRoutes } from './route-warnings.ts';
 import type { Session } from './session.ts';
 import { printableLine } from './view/format.ts';
 
@@ -71,6 +72,11 @@ export class DeployRoutes {
     if (keepsContainers(Object(response.body))) await this.#refuseClosedPorts(api, requests);
     const existing = await orNothing(api.list('listRoutes', { query: this.#name }));
     if (!isWatched) this.#warnOfLastingChanges(redirectedRoutes(planned, existing ?? []));
+    if (existing !== undefined)
+      notePortRoutes(
+        this.#session,
+        planned.filter(({ id }) => !existing.some((old) => old.id === id)),
+      );
     const before = isWatched ? existing : undefined;
     for (const [index, request] of requests.entries()) {
       const old = before?.find(({ id }) => id === planned[index]?.id);

@@ -31,3 +31,11 @@ export function warnOfRemovedRules(session: Session, before: readonly Route[], a
   });
   warn(session, messages.map(formatMessage));
 }
+
+/** Prints the limits of new TCP and UDP routes. */
+export function notePortRoutes(session: Session, added: readonly Route[]): void {
+  if (!added.some(({ protocol, internal }) => !internal && (protocol === 'tcp' || protocol === 'udp'))) return;
+  session.info(
+    'note: a container that connects to a TCP or UDP route on its own host appears with a private address, so do not let the app trust private addresses',
+  );
+}

@@ -260,3 +260,16 @@ it('doctor fails for a taken port, and warns of a closed one', async () => {
   expect(stdout).toContain('FAIL ingress on h2: Port 80 is in use');
   expect(stdout.match(/^warn.*/gm)).toEqual(['warn closed']);
 });
+
+describe('the limits of a route', () => {
+  async function notesOf(route: object, text: string, status = 201): Promise<string> {
+    api.json(`POST ${app}/routes`, route, status).list('GET /v1/routes', [route]);
+    return (await shoal(api.url, ['route', 'add', 'shop/web', text])).stderr;
+  }
+
+  it('include the address of local containers, for a new TCP route', async () => {
+    expect(await notesOf(raw, 'tcp/5432:5432')).toContain('on its own host');
+    expect(await notesOf(raw, 'tcp/5432:5432', 200)).not.toContain('note:');
+    expect(await notesOf(named, 'a.test:80')).not.toContain('on its own host');
+  });
+});
