@@ -38,4 +38,5 @@ export function notePortRoutes(session: Session, added: readonly Route[]): void 
   session.info(
     'note: a container that connects to a TCP or UDP route on its own host appears with a private address, so do not let the app trust private addresses',
   );
+  session.info('note: alerts do not count the errors of TCP and UDP clients, so monitor the port from outside');
 }

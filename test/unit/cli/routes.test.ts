@@ -272,4 +272,9 @@ describe('the limits of a route', () => {
     expect(await notesOf(raw, 'tcp/5432:5432', 200)).not.toContain('note:');
     expect(await notesOf(named, 'a.test:80')).not.toContain('on its own host');
   });
+
+  it('include the errors that alerts do not count, for a new TCP route', async () => {
+    expect(await notesOf(raw, 'tcp/5432:5432')).toContain('alerts do not count');
+    expect(await notesOf(named, 'a.test:80')).not.toContain('alerts');
+  });
 });
