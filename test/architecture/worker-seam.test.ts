@@ -70,6 +70,7 @@ const ALLOWED = {
     'agent/cli/client/local-agent.ts',
     'agent/cli/commands/foundation/agent.ts',
     'agent/cli/commands/foundation/host.ts',
+    'agent/cli/commands/foundation/user.ts',
     'agent/cli/commands/health/doctor.ts',
     'agent/cli/commands/workloads/drain.ts',
     'agent/data/backups/mesh-restore/core/match-containers.ts',

@@ -95,3 +95,14 @@ test.each([
   expect((await run(line, input)).exitCode).toBe(0);
   expect(changes()).toMatchObject([{ method: 'DELETE', path: `/v1/${path}` }]);
 });
+
+test.each([
+  [{ status: 'dead' }, true],
+  [{ status: 'alive' }, false],
+  [{ status: 'dead', worker: {} }, false],
+])('with the host %j, user rm warns against using the name again: %s', async (host, isWarned) => {
+  api.json('DELETE /v1/users/ann', {}).list('GET /v1/hosts', [host]);
+  const { exitCode, stderr } = await run('user rm ann --yes');
+  expect(exitCode).toBe(0);
+  expect(stderr.includes('Do not create another user ann')).toBe(isWarned);
+});

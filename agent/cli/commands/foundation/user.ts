@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { isDead } from '../../../../protocol/foundation/host-status.ts';
 import type { Role } from '../../../../protocol/schemas/foundation/credential.ts';
 import type { CreatedInvitation } from '../../../../protocol/schemas/foundation/user.ts';
 import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
@@ -129,4 +130,10 @@ async function removeUser(session: Session, flags: ConfirmFlags, args: readonly 
   const api = await session.api();
   await api.call('deleteUser', { params: { user } });
   session.done(`user ${user} removed`);
+  // The user is gone, so a failed check must not fail the command.
+  const hosts = await api.list('listHosts').catch(() => []);
+  if (hosts.some(({ status, worker }) => worker === undefined && isDead(status)))
+    session.warn(
+      `some members do not respond. Do not create another user ${user} until they are back: a change to the old user on their side would remove both`,
+    );
 }
