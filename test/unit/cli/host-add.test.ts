@@ -54,3 +54,8 @@ it('says that alerts do not watch a worker', async () => {
   expect(await stderrOf('--worker')).toContain('alerts do not watch');
   expect(await stderrOf()).not.toContain('alerts');
 });
+
+it('says that a worker must not be cloned', async () => {
+  expect((await shoal(api.url, ['host', 'add', '--worker'])).stderr).toContain('do not clone');
+  expect((await shoal(api.url, ['host', 'add'])).stderr).not.toContain('clone');
+});

@@ -67,6 +67,8 @@ async function addHost(session: Session, flags: AddFlags, [destination]: readonl
   );
   const created = { ...response, command: [response.command, ...options].join(' ') };
   if (flags.worker) session.info('alerts do not watch the disks and memory of a worker, so monitor them from outside');
+  if (flags.worker)
+    session.info('do not clone the disk of a worker that has joined: the two would keep disconnecting each other');
   if (destination !== undefined) return addOverSsh(session, destination, created);
   if (session.options.json === true) return session.json(created);
   session.info(printable(`Run this on the new machine (${created.platforms.join(' or ')}):\n`));
