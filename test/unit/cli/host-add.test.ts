@@ -59,3 +59,13 @@ it('says that a worker must not be cloned', async () => {
   expect((await shoal(api.url, ['host', 'add', '--worker'])).stderr).toContain('do not clone');
   expect((await shoal(api.url, ['host', 'add'])).stderr).not.toContain('clone');
 });
+
+it.each([true, false])('mentions the path between hosts behind NAT if there is another: %s', async (isBehindNat) => {
+  const host = { status: 'alive', engine: { state: 'ready' } };
+  api.list('GET /v1/hosts', [
+    { ...host, id: 'id1', name: 'h1', isBehindNat },
+    { ...host, id: 'id2', name: 'h2', isBehindNat: true },
+  ]);
+  const { stderr } = await shoal(api.url, ['host', 'add'], { isTty: true });
+  expect(stderr.includes('two hosts behind NAT')).toBe(isBehindNat);
+});

@@ -124,9 +124,20 @@ async function waitForHosts(session: Session, { id, maxUses }: JoinCommand): Pro
         });
       }
     }
-    if (healthy.size >= maxUses) return [...healthy.values()];
+    if (healthy.size >= maxUses) return noteNatPaths(session, [...healthy.values()]);
     await sleep(POLL_MS, undefined, { signal: session.signal });
   }
+}
+
+/** Says what limits the paths between hosts behind NAT, if an added host has such a path. Returns the added hosts. */
+async function noteNatPaths(session: Session, added: Host[]): Promise<Host[]> {
+  if (!added.some(({ isBehindNat }) => isBehindNat)) return added;
+  const hosts = await (await session.api()).list('listHosts');
+  if (hosts.filter(({ isBehindNat }) => isBehindNat).length > 1)
+    session.info(
+      'note: the path between two hosts behind NAT cannot change while either agent is down, so run apps that need each other on reachable hosts',
+    );
+  return added;
 }
 
 /** A new host has not probed its tunnel yet, so the connected member does. */
