@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import type { Message } from '../../../protocol/messages/message.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { overlay } from '../../foundation/catalog/core/overlay.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
@@ -13,6 +13,7 @@ import { mountRisks } from './core/review/mount-risks.ts';
 import { findTraps } from './core/traps/find-traps.ts';
 import type { StacksDeps } from './deps.ts';
 import { secretCodecOf } from './overrides.ts';
+import { isSplitEvenly } from './plan/draft-deploy.ts';
 import { dependenciesOf } from './present.ts';
 import { checkStoredVersion } from './source/foreign-source.ts';
 
@@ -43,7 +44,8 @@ export function reviewCommand(deps: StacksDeps, command: Reviewed, actor: Actor)
   }
   const refusal = found.find(({ level }) => level === 'error');
   if (refusal) throw new ShoalError('conflict', refusal.message);
-  return found.map(({ message }) => message);
+  const isContested = (command.kind === 'app.deploy' || command.kind === 'app.rollback') && isSplitEvenly(deps);
+  return [...found.map(({ message }) => message), ...(isContested ? [msg('stacks.split-evenly')] : [])];
 }
 
 function trapsOf(deps: StacksDeps, command: Reviewed, actor: Actor) {

@@ -116,7 +116,7 @@ function fleetOf(deps: StacksDeps, takeover: Takeover | undefined): Fleet {
     containers: deps.view.containers(),
     volumesOf: deps.volumePlacement().ofVersion,
     newMachines: takeover ? undefined : deps.newMachines,
-    isSplitEvenly: !deps.view.conditions().majority && 2 * deps.view.aliveIds().length === deps.view.memberIds().length,
+    isSplitEvenly: isSplitEvenly(deps),
     nowMs: deps.clock.nowMs(),
   };
 }
@@ -145,3 +145,7 @@ async function reportUnsupportedRoutes({ runner }: StacksDeps, draft: Draft, cha
     if (refusal) draft.report('error', msg('common.labelled', { label: formatRoute(put), text: refusal.codedMessage }));
   }
 }
+
+/** Checks whether exactly half of the members do not respond. */
+export const isSplitEvenly = ({ view }: StacksDeps): boolean =>
+  !view.conditions().majority && 2 * view.aliveIds().length === view.memberIds().length;

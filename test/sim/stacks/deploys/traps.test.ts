@@ -329,9 +329,12 @@ it('announces the default backups with the first database of a stack', async () 
 it('warns while half of the members do not respond', async () => {
   const isWarned = async () =>
     (await plan('fresh', { web: '' })).notices.some(({ codedDetail }) => codedDetail?.code === 'stacks.split-evenly');
+  const deployApp = () => cli('deploy split/web --image test:1 --detach');
   expect(await isWarned()).toBe(false);
+  expect(await deployApp()).not.toContain('Half of the members');
   mesh.partition([1], [2]);
   onTestFinished(() => mesh.heal());
   await mesh.until('the other half is lost', () => !mesh.host(1).services.view.conditions().majority);
   expect(await isWarned()).toBe(true);
+  expect(await deployApp()).toContain('warning: Half of the members');
 });
