@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { traps } from '../../../../protocol/messages/traps.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import { startStackCli } from '../../../framework/stack-cli.ts';
-import { deployed } from '../../framework/agent-scenario.ts';
+import { deployed, onMesh } from '../../framework/agent-scenario.ts';
 import { context, type Services } from './stack-scenario.ts';
 
 const images =
@@ -338,3 +338,16 @@ it('warns while half of the members do not respond', async () => {
   expect(await isWarned()).toBe(true);
   expect(await deployApp()).toContain('warning: Half of the members');
 });
+
+it("warns of Docker's resolver only in a mesh without teams", () =>
+  onMesh({ hosts: 1 }, async (own) => {
+    const isWarned = async (address: string) => {
+      const request = requestOf({ web: env(`RESOLVER=${address}`) });
+      const { notices } = await own.settle(own.host(1).platform.stacks.plan('fresh', request, context));
+      return notices.some(({ codedDetail }) => codedDetail?.code === 'traps.docker-resolver');
+    };
+    expect(await isWarned('127.0.0.11')).toBe(true);
+    expect(await isWarned('127.0.0.110')).toBe(false);
+    await own.addTeam('blue');
+    expect(await isWarned('127.0.0.11')).toBe(false);
+  }));

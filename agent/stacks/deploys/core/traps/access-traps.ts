@@ -1,4 +1,5 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
+import { teamRecords } from '../../../../foundation/access/records.ts';
 import { networkRecords } from '../../../../traffic/network/records.ts';
 import { serverOf } from '../database-servers.ts';
 import type { Subject, Trap } from './trap.ts';
@@ -28,3 +29,9 @@ const isIsolated = ({ spec, view }: Subject) =>
 
 export const isolationEnded: Trap = (app, old) =>
   isIsolated(old) && !isIsolated(app) && msg('traps.isolation-ended', { name: app.name });
+
+/** In a mesh with teams, the queries for Docker's resolver go to Shoal's. */
+export const dockerResolverUsed: Trap = ({ name, spec, view }) =>
+  [...Object.values(spec.env ?? {}), ...(spec.command ?? [])].some((text) => /\b127\.0\.0\.11\b/.test(text)) &&
+  view.list(teamRecords.prefix()).length === 0 &&
+  msg('traps.docker-resolver', { name });
