@@ -22,6 +22,8 @@ export const pushes = {
   'pushes.key-first':
     'The deploy key does not exist yet. Save the settings with "deploy": false, add the returned public key to the forge, and then deploy.',
   'pushes.mount-outside': '{path} is outside the repository. Mount a path in the repository, or a named volume.',
+  'pushes.entrypoint-replaced':
+    "The Procfile's command for {name} replaces any ENTRYPOINT of the image or its base image. If the process needs that entrypoint, put it into the command.",
   'pushes.login-used':
     'Secret "{name}" is the login for the repository, so a pushed file cannot use it. Use another secret.',
   'pushes.directory-too-large':

@@ -36,6 +36,8 @@ export interface LoadedCommit extends LoadedStack {
   /** Plans these files. It is valid only while the commit can be read. */
   readonly request: PlanRequest;
   readonly generatedCompose: string | undefined;
+  /** The warnings that a plan cannot find in the generated Compose file. */
+  readonly procfileNotices: readonly StackNotice[];
 }
 
 /** Loads the Compose files of a commit with the stack's variables. It reads no path on this host. @throws ShoalError */
@@ -62,6 +64,9 @@ export async function loadCommit(
   const project = generatedCompose === undefined ? tree : withComposeFile(tree, generatedCompose);
   const logins = loginsOf(loader, stack);
   const sizes: DirectorySizes = new Map();
+  // Shoal knows the entrypoint of a Dockerfile that it writes, and a user's Compose file replaces one on purpose.
+  const mayLoseEntrypoint =
+    generatedCompose !== undefined && compose === undefined && (await tree.stat('Dockerfile')) !== undefined;
   return withProjectFiles(project, DEFAULT_ROOT, (files) => {
     const request: PlanRequest = {
       tree: files,
@@ -70,8 +75,16 @@ export async function loadCommit(
       itemsOf: (path) => directoryItems(tree, path, sizes),
     };
     const loaded = loader.load(request);
-    return { ...loaded, request, generatedCompose, notices: [...loaded.notices, ...checkReach(logins, loaded)] };
+    const notices = [...loaded.notices, ...checkReach(logins, loaded)];
+    const procfileNotices = mayLoseEntrypoint ? checkEntrypoints(loaded) : [];
+    return { ...loaded, request, generatedCompose, notices, procfileNotices };
   });
+}
+
+/** Warns of the Procfile's processes that start without the image's entrypoint, which may be that of its base image. */
+function checkEntrypoints({ document }: LoadedStack): StackNotice[] {
+  const names = document?.apps.flatMap(({ name, spec }) => (spec.entrypoint === undefined ? [] : name)) ?? [];
+  return names.map((name) => notice('warning', msg('pushes.entrypoint-replaced', { name })));
 }
 
 const loginsOf = ({ deps, stack }: StackLoader, { settings }: Connection) => [

@@ -17,6 +17,8 @@ export const pushes = {
   'pushes.pinned': '堆栈“{stack}”的 git 设置来自堆栈“{parent}”。请在那里修改。',
   'pushes.key-first': '部署密钥尚不存在。请先以 "deploy": false 保存设置，将返回的公钥添加到代码托管平台，然后再部署。',
   'pushes.mount-outside': '{path} 位于仓库之外。请挂载仓库中的路径或命名卷。',
+  'pushes.entrypoint-replaced':
+    'Procfile 中 {name} 的命令会取代镜像或其基础镜像的 ENTRYPOINT。如果该进程需要此入口点，请把它写入命令。',
   'pushes.login-used': '密钥“{name}”用于登录该仓库，推送的文件不能使用它。请改用其他密钥。',
   'pushes.directory-too-large': '加上 {path} 后，挂载的目录超过了 {size} 或 {count} 个文件。请改为将其复制到镜像中。',
   'pushes.dockerfile-unused':

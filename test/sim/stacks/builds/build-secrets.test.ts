@@ -119,6 +119,17 @@ describe('a repository without a Compose file', () => {
       );
     }));
 
+  it("says when a process of the Procfile replaces the image's entrypoint", () =>
+    onShop(async (shop) => {
+      const Dockerfile = 'FROM scratch\nEXPOSE 80\n';
+      shop.repository.commit({ 'compose.yaml': null, Dockerfile, Procfile: 'worker: work' });
+      const notices = await noticesOf(shop, { url });
+      expect(notices).toContain("warning: The Procfile's command for worker replaces any ENTRYPOINT");
+      expect(notices).not.toContain('command for web');
+      shop.repository.commit({ Dockerfile: `${Dockerfile}ENTRYPOINT ["tini", "--"]` });
+      expect(await noticesOf(shop, { url })).not.toContain('ENTRYPOINT');
+    }));
+
   it.each(['variable', 'secret'])('installs private packages with a %s', (kind) =>
     onShop(async (shop) => {
       const builds = watchBuilds(shop.mesh);
