@@ -114,6 +114,10 @@ async function setTeam(
   const { status, body } = await api.send('putTeam', { params: { team }, body: { owner, description } });
   const quota = await setQuota(session, flags, team);
   session.done(`team ${team} ${status === 201 ? 'created' : 'updated'}`, { ...body, quota });
+  if (status === 201)
+    session.info(
+      'note: containers with the same user ID share their inotify instances, also between teams, so give apps different user IDs',
+    );
   session.suggest(`shoal team show ${team}`);
 }
 

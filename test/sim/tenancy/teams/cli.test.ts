@@ -59,3 +59,8 @@ it('stores no single sign-on provider that does not respond', async () => {
   expect(await fails(set, { input: 'secret' })).toContain('OpenID Connect with http://127.0.0.1:1 failed');
   expect(await json('setting show oidc')).toBeNull();
 });
+
+it('says that teams share inotify instances when a team is created', async () => {
+  expect(await cli('team set watchers')).toContain('inotify');
+  expect(await cli('team set watchers')).not.toContain('inotify');
+});
