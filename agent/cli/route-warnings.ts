@@ -31,3 +31,20 @@ export function warnOfRemovedRules(session: Session, before: readonly Route[], a
   });
   warn(session, messages.map(formatMessage));
 }
+
+/** Prints the limits of new TCP and UDP routes. */
+export function notePortRoutes(session: Session, added: readonly Route[]): void {
+  if (!added.some(({ protocol, internal }) => !internal && (protocol === 'tcp' || protocol === 'udp'))) return;
+  session.info(
+    'note: a container that connects to a TCP or UDP route on its own host appears with a private address, so do not let the app trust private addresses',
+  );
+  session.info('note: alerts do not count the errors of TCP and UDP clients, so monitor the port from outside');
+}
+
+/** Says that a new HTTP route defeats an app's own address rules, unless the route has such rules itself. */
+export function noteAddressRules(session: Session, { protocol, internal, options }: Route): void {
+  if (protocol !== 'http' || internal || options?.policies?.some(({ allow }) => allow !== undefined)) return;
+  session.info(
+    'note: requests reach the app from a private address. If its image admits clients by address, repeat those rules with "shoal route policy --allow"',
+  );
+}

@@ -67,6 +67,8 @@ async function addHost(session: Session, flags: AddFlags, [destination]: readonl
   );
   const created = { ...response, command: [response.command, ...options].join(' ') };
   if (flags.worker) session.info('alerts do not watch the disks and memory of a worker, so monitor them from outside');
+  if (flags.worker)
+    session.info('do not clone the disk of a worker that has joined: the two would keep disconnecting each other');
   if (destination !== undefined) return addOverSsh(session, destination, created);
   if (session.options.json === true) return session.json(created);
   session.info(printable(`Run this on the new machine (${created.platforms.join(' or ')}):\n`));
@@ -122,9 +124,20 @@ async function waitForHosts(session: Session, { id, maxUses }: JoinCommand): Pro
         });
       }
     }
-    if (healthy.size >= maxUses) return [...healthy.values()];
+    if (healthy.size >= maxUses) return noteNatPaths(session, [...healthy.values()]);
     await sleep(POLL_MS, undefined, { signal: session.signal });
   }
+}
+
+/** Says what limits the paths between hosts behind NAT, if an added host has such a path. Returns the added hosts. */
+async function noteNatPaths(session: Session, added: Host[]): Promise<Host[]> {
+  if (!added.some(({ isBehindNat }) => isBehindNat)) return added;
+  const hosts = await (await session.api()).list('listHosts');
+  if (hosts.filter(({ isBehindNat }) => isBehindNat).length > 1)
+    session.info(
+      'note: the path between two hosts behind NAT cannot change while either agent is down, so run apps that need each other on reachable hosts',
+    );
+  return added;
 }
 
 /** A new host has not probed its tunnel yet, so the connected member does. */

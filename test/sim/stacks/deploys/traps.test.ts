@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { traps } from '../../../../protocol/messages/traps.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import { startStackCli } from '../../../framework/stack-cli.ts';
-import { deployed } from '../../framework/agent-scenario.ts';
+import { deployed, onMesh } from '../../framework/agent-scenario.ts';
 import { context, type Services } from './stack-scenario.ts';
 
 const images =
@@ -329,9 +329,25 @@ it('announces the default backups with the first database of a stack', async () 
 it('warns while half of the members do not respond', async () => {
   const isWarned = async () =>
     (await plan('fresh', { web: '' })).notices.some(({ codedDetail }) => codedDetail?.code === 'stacks.split-evenly');
+  const deployApp = () => cli('deploy split/web --image test:1 --detach');
   expect(await isWarned()).toBe(false);
+  expect(await deployApp()).not.toContain('Half of the members');
   mesh.partition([1], [2]);
   onTestFinished(() => mesh.heal());
   await mesh.until('the other half is lost', () => !mesh.host(1).services.view.conditions().majority);
   expect(await isWarned()).toBe(true);
+  expect(await deployApp()).toContain('warning: Half of the members');
 });
+
+it("warns of Docker's resolver only in a mesh without teams", () =>
+  onMesh({ hosts: 1 }, async (own) => {
+    const isWarned = async (address: string) => {
+      const request = requestOf({ web: env(`RESOLVER=${address}`) });
+      const { notices } = await own.settle(own.host(1).platform.stacks.plan('fresh', request, context));
+      return notices.some(({ codedDetail }) => codedDetail?.code === 'traps.docker-resolver');
+    };
+    expect(await isWarned('127.0.0.11')).toBe(true);
+    expect(await isWarned('127.0.0.110')).toBe(false);
+    await own.addTeam('blue');
+    expect(await isWarned('127.0.0.11')).toBe(false);
+  }));
