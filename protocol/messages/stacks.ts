@@ -90,8 +90,8 @@ export const stacks = {
   'stacks.finished-not-repeated':
     'This app has finished and has not changed, so it does not run again. To run it: shoal restart {stack}/{name}',
   'stacks.no-fit': 'No host can take {names}{names|| together}. {reasons*; }',
-  'stacks.no-memory': '{app} needs {needed} of memory, and {left} would be left',
-  'stacks.no-cpu': '{app} needs {needed} CPUs, and {left} would be left',
+  'stacks.no-memory': '{app} needs {needed} of memory, but only {left} is free',
+  'stacks.no-cpu': '{app} needs {needed} {needed|CPU|CPUs}, but only {left} {left|is|are} free',
   'stacks.no-port': 'port {port} is taken',
   'stacks.max-per-host': '{app} allows {max} per host',
   'stacks.last-output': 'Its last output: {output}',

@@ -251,7 +251,9 @@ describe('a stack', () => {
       const large = { memoryBytes: 600 * MiB };
       await expect(
         commandOf(mesh, [app('a', large, { replicas: 2 }), app('b', large, { replicas: 2, at })]),
-      ).rejects.toThrow(/^compose.yaml:7: services.b: No host can take b\. h1: b needs/);
+      ).rejects.toThrow(
+        /^compose.yaml:7: services.b: No host can take b\. h1: b needs 600 MiB of memory, but only \d+ MiB is free/,
+      );
       await expect(commandOf(mesh, [app('a', {}, needs('b')), app('b', {}, needs('a'))])).rejects.toThrow(
         'a -> b -> a',
       );
