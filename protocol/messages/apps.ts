@@ -103,8 +103,8 @@ export const apps = {
   'apps.rolled-back': 'Rolled back to the previous version.',
   'apps.rollback-failed':
     'Rolling back did not help: {reason}\nThe app stays on the previous version. Fix the cause, or deploy another version.',
-  'apps.not-ready-in-time':
-    '{name} was not ready within {deadline}: {reason}\nIf it needs longer to start, use: shoal stack deploy --healthy-deadline DURATION',
+  'apps.not-ready-in-time': '{name} was not ready within {deadline}: {reason}\n{advice}',
+  'apps.allow-longer-start': 'If it needs longer to start, use: shoal stack deploy --healthy-deadline DURATION',
   'apps.healthy-deadline': '{count} of {open} new {open|replica|replicas} did not become ready within {deadline}.',
   'apps.progress-deadline':
     '{count} of {open} new {open|replica|replicas} did not become ready, and the rollout made no progress for {deadline}.',

@@ -112,6 +112,7 @@ export const stacks = {
   'stacks.waiting-for': 'needs {names}',
   'stacks.left-starting':
     'Still starting, and left running to finish: {names}. Deploy again to wait for {names|it|them} and complete the stack. Watch with: shoal logs {app}',
+  'stacks.left-unready': 'Left running, but not ready: {names}.',
   'stacks.left-needed': 'Not undone, because a starting app may need {names|it|them}: {names}.',
   'stacks.removed-unchecked':
     'Removed, and possibly still importing data: {names}. Shoal cannot tell when a service is up if its Compose file gives it no health check and no published TCP port. Check the data, and add a health check.',

@@ -7,6 +7,7 @@ import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { writeBytes } from '../../../protocol/units.ts';
 import type { Finding } from '../../foundation/hosts/extension-points.ts';
+import { portAdviceOf } from '../../workloads/runtime/core/describe-listening.ts';
 
 const MIB = 1024 ** 2;
 /** Twice a tiny limit is still too little for most programs. */
@@ -174,11 +175,10 @@ function portStepOf(
   { kind, stack = '', app = '', message, evidence }: Finding,
   usual: SafeAction,
 ): NextStep | undefined {
-  const { ports } =
-    (findMessage(message, 'health.listens-on') ?? findMessage(evidence, 'health.listens-on'))?.params ?? {};
-  if (ports === undefined) return undefined;
+  const advice = portAdviceOf(message) ?? portAdviceOf(evidence);
+  if (advice === undefined) return undefined;
   const next: SafeAction = kind === 'route.failing' ? { operation: 'listRoutes', query: { stack, app } } : usual;
-  return { next, advice: msg('problems.use-port', { ports }) };
+  return { next, advice };
 }
 
 /** @param version the version of the app that has the problem, if it still exists */

@@ -1,7 +1,8 @@
-import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { type Message, msg, optionalMessage } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
+import { portAdviceOf } from '../../workloads/runtime/core/describe-listening.ts';
 import { type ChangeSet, publishedPortsOf } from './core/change-set.ts';
 import { appsToKeep, firstStartOf, hasData } from './core/first-starts.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
@@ -11,6 +12,13 @@ import type { StacksDeps } from './deps.ts';
 
 const startingApps = ({ records, view }: StacksDeps, stack: string, { apps }: ChangeSet): string[] =>
   apps.flatMap(({ name }) => (firstStartOf(records, stack, name, view.containersOf(stack, name)) ? name : []));
+
+/** Checks whether a first start listens on other ports than its route or health check uses, so that waiting would not help. */
+function hasWrongPort({ records, view }: StacksDeps, stack: string, name: string): boolean {
+  const container = firstStartOf(records, stack, name, view.containersOf(stack, name));
+  // Without a health check or a route to wait for, it counts as ready at its deadline.
+  return container?.health !== 'none' && portAdviceOf(optionalMessage(container?.reason)) !== undefined;
+}
 
 /** Returns the apps that a revert leaves as they are. A user who cancels a deploy wants all of it undone, and old containers need their data back. */
 export function keptApps(deps: StacksDeps, operation: StackRun, changes: ChangeSet): ReadonlySet<string> {
@@ -39,14 +47,17 @@ export function describeLeftovers(
   kept: readonly string[],
 ): Message[] {
   const { stack } = operation;
-  const names = startingApps(deps, stack, changes);
-  const others = kept.filter((name) => !names.includes(name) && appOf(operation, name).change !== 'unchanged');
+  const starting = startingApps(deps, stack, changes);
+  const unready = starting.filter((name) => hasWrongPort(deps, stack, name));
+  const names = starting.filter((name) => !unready.includes(name));
+  const others = kept.filter((name) => !starting.includes(name) && appOf(operation, name).change !== 'unchanged');
   const volumes = volumesOf(deps.records, stack, inventoryOf(deps.records, stack))
     .filter(({ name }) => !changes.existingVolumes.includes(name))
     .map(({ name }) => `${stack}/${name}`);
   const unchecked = volumes.length > 0 ? removedUnchecked(deps, operation, changes) : [];
   return [
     ...(names.length > 0 ? [msg('stacks.left-starting', { names, app: `${stack}/${names[0]}` })] : []),
+    ...(unready.length > 0 ? [msg('stacks.left-unready', { names: unready })] : []),
     ...(others.length > 0 ? [msg('stacks.left-needed', { names: others })] : []),
     ...(volumes.length > 0 ? [msg('stacks.volumes-kept', { volumes })] : []),
     ...(unchecked.length > 0 ? [msg('stacks.removed-unchecked', { names: unchecked })] : []),

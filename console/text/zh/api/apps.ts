@@ -87,8 +87,8 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.aborted-by': '已由 {actor} 中止。',
   'apps.rolled-back': '已回滚到之前的版本。',
   'apps.rollback-failed': '回滚未能解决问题：{reason}\n应用将保持在之前的版本。请排除原因，或部署其他版本。',
-  'apps.not-ready-in-time':
-    '{name} 未在 {deadline} 内就绪：{reason}\n如果启动需要更长时间，请使用：shoal stack deploy --healthy-deadline DURATION',
+  'apps.not-ready-in-time': '{name} 未在 {deadline} 内就绪：{reason}\n{advice}',
+  'apps.allow-longer-start': '如果启动需要更长时间，请使用：shoal stack deploy --healthy-deadline DURATION',
   'apps.healthy-deadline': '{open} 个新副本中有 {count} 个未在 {deadline} 内就绪。',
   'apps.progress-deadline': '{open} 个新副本中有 {count} 个未就绪，且发布已有 {deadline} 没有进展。',
   'apps.waiting-for-lost-hosts': '{count} 个副本正在等待失联的主机。',

@@ -90,6 +90,7 @@ export const stacks = {
   'stacks.waiting-for': '需要 {names}',
   'stacks.left-starting':
     '仍在启动，已保留运行直至完成：{names}。再次部署即可继续等待并完成整个堆栈。查看日志：shoal logs {app}',
+  'stacks.left-unready': '已保留运行，但尚未就绪：{names}。',
   'stacks.left-needed': '以下应用未撤销，因为正在启动的应用可能需要它们：{names}。',
   'stacks.removed-unchecked':
     '以下服务已被移除，当时可能仍在导入数据：{names}。如果 Compose 文件没有为服务设置健康检查或发布 TCP 端口，Shoal 无法判断它何时就绪。请检查数据，并添加健康检查。',
