@@ -10,6 +10,8 @@ export const health = {
   'health.waiting-for-published': 'Waiting for a published port to accept connections: {ports}. {listening}',
   'health.published-closed': 'No published port accepts connections: {ports}. {listening}',
   'health.app-ports-closed': '{app} runs, but may not work. {reason}',
+  'health.check-port-closed': '{result}. The health check uses port {port}. {listening}',
+  'health.check-refused': '{result}. {listening}',
   'health.listens-on': 'The container listens on {ports|port|ports} {ports}',
   'health.listens-on-loopback':
     'The container listens on {ports|port|ports} {ports}, but only on 127.0.0.1. Make it listen on 0.0.0.0',

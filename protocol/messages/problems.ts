@@ -56,7 +56,8 @@ export const problems = {
   'problems.fix-target': 'Make the backup target reachable, or correct its address and keys',
   'problems.fix-backup': 'Correct what the error names, and take a backup',
   'problems.start-host': 'Start the host, or repair its network. It rejoins by itself, with its data',
-  'problems.use-port': 'Change the port of the route or the health check to {ports}, and deploy again',
+  'problems.use-port': 'Change the port of the route to {ports}, and deploy again',
+  'problems.use-check-port': 'Change the port of the health check to {ports}, and deploy again',
   'problems.free-memory':
     'Free some memory on its host, or reserve memory for the app so that it gets a host with room',
   'problems.raise-memory': 'Raise its memory limit to {size}',

@@ -70,6 +70,7 @@ export const runtime = {
   'runtime.no-restarts-left': '{exit} after {count} {count|restart|restarts}, the limit of its restart policy',
   'runtime.never-healthy':
     'did not pass a health check within {seconds} s. If it needs longer to start, use shoal deploy --healthy-deadline or shoal stack deploy --healthy-deadline',
+  'runtime.never-healthy-because': 'did not pass a health check within {seconds} s: {result}. {advice}',
   'runtime.not-healthy-yet': 'has not passed a health check since it started',
   'runtime.became-unhealthy': 'became unhealthy',
   'runtime.unhealthy-no-restart': 'became unhealthy and has no restarts left',

@@ -6,6 +6,7 @@ import type { Clock } from '../../foundation/lib/clock.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import type { ManagedContainer, Running } from './core/container.ts';
 import type { ContainerEvent } from './core/messages.ts';
+import type { Prober } from './prober.ts';
 
 /** Reads become rarer, because each new output is sent to all hosts. */
 const DELAY = { firstMs: 2_000, factor: 1.2, maxMs: 30_000 } as const;
@@ -13,6 +14,7 @@ const OUTPUT_LENGTH = 300;
 
 export interface CheckOutputReaderDeps {
   readonly engine: Pick<Engine, 'inspect'>;
+  readonly prober: Pick<Prober, 'listeningPorts'>;
   readonly clock: Clock;
   readonly apply: (containerId: ContainerId, event: ContainerEvent) => void;
 }
@@ -55,7 +57,7 @@ export class CheckOutputReader {
 
   async #read(containerId: ContainerId, { engineId, issuedAtMs: runMs }: Running): Promise<void> {
     const { signal } = this.#stopped;
-    const { failedCheck } = (await this.#deps.engine.inspect(engineId, signal)) ?? {};
+    const { failedCheck, pid } = (await this.#deps.engine.inspect(engineId, signal)) ?? {};
     if (failedCheck === undefined || signal.aborted) return;
     const code = failedCheck.exitCode;
     const output = failedCheck.output
@@ -65,6 +67,7 @@ export class CheckOutputReader {
       .toWellFormed();
     const detail =
       output === '' ? msg('runtime.check-no-output', { code }) : msg('runtime.check-output', { code, output });
-    this.#deps.apply(containerId, { type: 'check-output', runMs, detail });
+    const listening = pid === undefined ? undefined : await this.#deps.prober.listeningPorts(pid);
+    if (!signal.aborted) this.#deps.apply(containerId, { type: 'check-output', runMs, detail, listening });
   }
 }

@@ -1,11 +1,13 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
 import type { HealthSpec, RoleSpec } from '../../../protocol/schemas/workloads/version.ts';
 import type { BriefPauses } from '../../foundation/docker/brief-pauses.ts';
 import type { Engine, EngineContainer, Exec } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import type { ContainerIdentity } from './core/container.ts';
+import { isRefused } from './core/explain-check.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent } from './core/messages.ts';
 import { type RoleOutcome, roleDefaults } from './core/roles.ts';
@@ -33,7 +35,10 @@ export interface Check {
 }
 
 /** A probe result in which `isHealthy` is undefined if the check was inconclusive. */
-type CheckResult = Pick<ProbeResult, 'detail'> & { readonly isHealthy: boolean | undefined };
+type CheckResult = Pick<ProbeResult, 'detail'> & {
+  readonly isHealthy: boolean | undefined;
+  readonly listening?: ListeningPorts | undefined;
+};
 
 /** Runs HTTP and TCP health checks, and role checks. `core/` schedules them and evaluates their results. */
 export class HealthChecker {
@@ -54,8 +59,9 @@ export class HealthChecker {
   /** Runs one check and reports the result as a `checked` event, whether it passes or fails. */
   check(identity: ContainerIdentity, { engineId, runMs }: Check): void {
     const probe = () => this.#probe(identity, { engineId, runMs }, identity.spec.health ?? {});
-    void this.#run(identity, probe, ({ isHealthy }) => isHealthy === true).then(({ isHealthy, detail }) => {
-      if (!this.#stopped.signal.aborted) this.#deps.onResult(identity, { type: 'checked', runMs, isHealthy, detail });
+    void this.#run(identity, probe, ({ isHealthy }) => isHealthy === true).then(({ isHealthy, detail, listening }) => {
+      if (!this.#stopped.signal.aborted)
+        this.#deps.onResult(identity, { type: 'checked', runMs, isHealthy, detail, listening });
     });
   }
 
@@ -129,18 +135,21 @@ export class HealthChecker {
       const target = targetOf(health, address, passesByDefault);
       if (target === undefined) return { isHealthy: true, detail: msg('runtime.check-none') };
       const found = await prober.probe(target, health.timeoutMs ?? healthDefaults.timeoutMs, signal);
-      return found.isHealthy || !(await this.#isPaused(check))
-        ? found
-        : { isHealthy: undefined, detail: msg('runtime.check-paused') };
+      return found.isHealthy ? found : await this.#examine(check, found);
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
       return { isHealthy: false, detail: error.codedMessage };
     }
   }
 
-  /** A container paused by `docker pause` or `docker commit` cannot respond, but is not unhealthy. */
-  async #isPaused({ engineId }: Check): Promise<boolean> {
-    return (await this.#deps.engine.inspect(engineId, this.#stopped.signal))?.state === 'paused';
+  /** Looks for the cause of a failed probe. */
+  async #examine({ engineId }: Check, failed: ProbeResult): Promise<CheckResult> {
+    const { engine, prober } = this.#deps;
+    const { state, pid } = (await engine.inspect(engineId, this.#stopped.signal)) ?? {};
+    // A container paused by `docker pause` or `docker commit` cannot respond, but is not unhealthy.
+    if (state === 'paused') return { isHealthy: undefined, detail: msg('runtime.check-paused') };
+    if (pid === undefined || !isRefused(failed.detail)) return failed;
+    return { ...failed, listening: await prober.listeningPorts(pid) };
   }
 
   async #addressOf(spec: ContainerIdentity['spec'], { engineId, runMs }: Check): Promise<string | undefined> {

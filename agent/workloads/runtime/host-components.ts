@@ -95,7 +95,7 @@ export class HostComponents {
     this.executor = this.#createExecutor();
     this.checker = this.#createHealthChecker();
     this.roles = this.#createRoleWatcher();
-    this.checkOutput = new CheckOutputReader({ engine, clock, apply: this.#apply });
+    this.checkOutput = new CheckOutputReader({ engine, clock, prober: options.prober, apply: this.#apply });
     this.ports = this.#createPortWaiter();
     this.publishedPorts = this.#createPublishedPortWaiter();
     this.supervisor = this.#createSupervisor();

@@ -21,5 +21,7 @@ export function describeListening(port: number, listening: ListeningPorts | unde
 export function portAdviceOf(message: Message | undefined): Message | undefined {
   const { ports } = findMessage(message, 'health.listens-on')?.params ?? {};
   if (ports === undefined) return undefined;
-  return msg('problems.use-port', { ports });
+  return findMessage(message, 'health.check-port-closed', 'health.check-refused')
+    ? msg('problems.use-check-port', { ports })
+    : msg('problems.use-port', { ports });
 }

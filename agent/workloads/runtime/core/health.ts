@@ -7,6 +7,8 @@ import {
   type Running,
   restartsWhenUnhealthy,
 } from './container.ts';
+import { portAdviceOf } from './describe-listening.ts';
+import { explainCheck } from './explain-check.ts';
 import { afterCheck } from './health-check.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
 import { healthyDeadlineMs } from './startup.ts';
@@ -38,11 +40,20 @@ export function onStartupEnd(c: ManagedContainer, running: Running, { nowMs }: C
     return [];
   }
   if (c.startupMs === undefined && (!c.hasBeenReady || restartsWhenUnhealthy(c))) {
-    const detail = withLastCheck(running, msg('runtime.never-healthy', { seconds: seconds(healthyDeadlineMs(c)) }));
+    const detail = whyNeverHealthy(running, healthyDeadlineMs(c));
     return toDiscarding(c, running.engineId, { code: 'container-unhealthy', detail });
   }
   c.lifecycle = { ...running, startupEndMs: undefined };
   return running.health === 'unhealthy' ? onUnhealthy(c, running, nowMs) : [];
+}
+
+/** More time is advised only if no cause is known. */
+function whyNeverHealthy(running: Running, deadlineMs: number): Message {
+  const result = running.lastCheck;
+  const advice = portAdviceOf(result);
+  return result && advice
+    ? msg('runtime.never-healthy-because', { seconds: seconds(deadlineMs), result, advice })
+    : withLastCheck(running, msg('runtime.never-healthy', { seconds: seconds(deadlineMs) }));
 }
 
 export const withLastCheck = ({ lastCheck }: Running, text: Message): Message =>
@@ -78,7 +89,7 @@ export function toChecking(c: ManagedContainer, lifecycle: Running): Effect[] {
 /** Applies the result of a health check. Results from an earlier run are ignored. */
 export function onChecked(
   c: ManagedContainer,
-  { runMs, isHealthy, detail }: Extract<ContainerEvent, { type: 'checked' }>,
+  { runMs, isHealthy, detail, listening }: Extract<ContainerEvent, { type: 'checked' }>,
   ctx: Context,
 ): Effect[] {
   const { lifecycle } = c;
@@ -93,7 +104,7 @@ export function onChecked(
     sinceStartMs: ctx.nowMs - startedAtMs,
   };
   const { check, health } = afterCheck(lifecycle.check, isHealthy, c.identity.spec.health ?? {}, run, ctx);
-  const checked = { ...lifecycle, check, lastCheck: detail };
+  const checked = { ...lifecycle, check, lastCheck: explainCheck(c, detail, listening) };
   c.lifecycle = checked;
   if (health !== 'healthy' && startupEndMs !== undefined && ctx.nowMs >= startupEndMs)
     return onStartupEnd(c, { ...checked, health: health ?? checked.health }, ctx);

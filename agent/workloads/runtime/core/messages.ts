@@ -1,5 +1,6 @@
 import type { Message } from '../../../../protocol/messages/message.ts';
 import type { PullProgress } from '../../../../protocol/schemas/foundation/host.ts';
+import type { ListeningPorts } from '../../../../protocol/schemas/traffic/route-health.ts';
 import type { Call, Health, PortWait, Reason } from './container.ts';
 
 /** The state of a container as observed in a container list from the engine. */
@@ -47,9 +48,15 @@ export type ContainerEvent =
       readonly runMs: number;
       readonly isHealthy: boolean | undefined;
       readonly detail: Message;
+      readonly listening?: ListeningPorts | undefined;
     }
   /** The result of the last failed health check that Docker ran. */
-  | { readonly type: 'check-output'; readonly runMs: number; readonly detail: Message }
+  | {
+      readonly type: 'check-output';
+      readonly runMs: number;
+      readonly detail: Message;
+      readonly listening?: ListeningPorts | undefined;
+    }
   /** The wait of the current run for its published ports has begun or changed. */
   | { readonly type: 'port-wait'; readonly wait: PortWait }
   /** The engine rejected the call. */

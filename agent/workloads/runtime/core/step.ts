@@ -4,6 +4,7 @@ import { onCallResult, onStarted } from './call-results.ts';
 import { type ManagedContainer, NO_CALL, type PortWait } from './container.ts';
 import { onDisplace } from './displacement.ts';
 import { onExit, onOom } from './exits.ts';
+import { explainCheck } from './explain-check.ts';
 import { onChecked, onHealth, onStartupEnd, toChecking } from './health.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
 import { killRerun, onAbsent, onObserved } from './observed.ts';
@@ -54,7 +55,7 @@ export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): 
       return c.checkedBy === 'agent' ? [] : onHealth(c, event.health, ctx);
     case 'check-output':
       if (c.lifecycle.phase === 'running' && c.lifecycle.issuedAtMs === event.runMs)
-        c.lifecycle = { ...c.lifecycle, lastCheck: event.detail };
+        c.lifecycle = { ...c.lifecycle, lastCheck: explainCheck(c, event.detail, event.listening) };
       return [];
     case 'port-wait':
       return onPortWait(c, event.wait);

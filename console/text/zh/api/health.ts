@@ -9,6 +9,8 @@ export const health: Record<keyof typeof english, string> = {
   'health.waiting-for-published': '正在等待任一已发布端口接受连接：{ports}。{listening}',
   'health.published-closed': '已发布的端口均未接受连接：{ports}。{listening}',
   'health.app-ports-closed': '{app} 正在运行，但可能无法正常工作。{reason}',
+  'health.check-port-closed': '{result}。健康检查使用端口 {port}。{listening}',
+  'health.check-refused': '{result}。{listening}',
   'health.listens-on': '容器监听的端口：{ports}',
   'health.listens-on-loopback': '容器监听端口 {ports}，但只监听 127.0.0.1。请让它监听 0.0.0.0',
   'health.listens-on-nothing': '容器没有监听任何端口',

@@ -70,6 +70,7 @@ export const runtime: Record<keyof typeof english, string> = {
   'runtime.no-restarts-left': '重启 {count} 次后{exit}，已达到重启策略的上限',
   'runtime.never-healthy':
     '未在 {seconds} 秒内通过健康检查。如果启动需要更长时间，请使用 shoal deploy --healthy-deadline 或 shoal stack deploy --healthy-deadline',
+  'runtime.never-healthy-because': '未在 {seconds} 秒内通过健康检查：{result}。{advice}',
   'runtime.not-healthy-yet': '启动后尚未通过健康检查',
   'runtime.became-unhealthy': '变为不健康',
   'runtime.unhealthy-no-restart': '变为不健康，且已不能再重启',
