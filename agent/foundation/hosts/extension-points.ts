@@ -24,6 +24,8 @@ export interface Finding {
   readonly operationId?: string | undefined;
   readonly message: Message;
   readonly evidence?: Message | undefined;
+  /** True if the evidence was masked before it was stored. It can then be shown after its stack or app is gone. */
+  readonly isMasked?: boolean;
   /** Whose last lines complete the evidence. */
   readonly output?:
     | { readonly container: string }

@@ -99,6 +99,7 @@ export function createOperationCheck(catalog: Catalog) {
           ...about(operation),
           message: msg('problems.operation-failed', { operation: operationName(operation) }),
           evidence: optionalMessage(operation.problem),
+          isMasked: container !== undefined,
           output: container && { container },
           ...('appUid' in operation && aboutApp(operation, state)),
           at,

@@ -191,9 +191,9 @@ function complete(finding: Finding, { records, view, nowMs, ageMs }: CheckedStat
   const isGone = stack !== undefined && !(app ? readApp(records, stack, app) : readStack(records, stack));
   // A first deploy that fails leaves no stack or app, and is listed for a while all the same.
   const isOver = finding.isOver || (at !== undefined && isGone && (kind !== 'deploy.failed' || ageMs(at) > RECENT_MS));
-  // Its secrets went with it, so they could not be masked.
+  // Its secrets went with it, so they can no longer be masked.
   const hidden = isGone && {
-    evidence: finding.evidence && mapFreeText(finding.evidence, () => HIDDEN),
+    evidence: finding.isMasked ? finding.evidence : finding.evidence && mapFreeText(finding.evidence, () => HIDDEN),
     output: undefined,
   };
   const step = nextStepOf(finding, subject, versionOf(finding, records));

@@ -130,6 +130,7 @@ export function createFirstDeployCheck(catalog: Catalog) {
         operationId: id,
         message: msg('problems.operation-failed', { operation: operationName(latest) }),
         evidence: optionalMessage(problem),
+        isMasked: findMessage(optionalMessage(problem), 'stacks.app-failed') !== undefined,
         outcome: msg('problems.nothing-deployed'),
         advice: msg('problems.fix-and-deploy'),
         next: { operation: 'getOperation', params: { operation: id } },

@@ -12,6 +12,7 @@ import type { ChangeSet, PinnedApp } from './core/change-set.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { hasEnded } from './core/progress.ts';
 import type { StacksDeps } from './deps.ts';
+import { maskOutput } from './known-values.ts';
 import { onStack, type StackStep } from './stack-step.ts';
 
 /** Further apps share one step, so that the record of a removal stays small enough to store. */
@@ -28,11 +29,12 @@ export async function inTurn(...tasks: readonly (() => Promise<unknown> | undefi
 }
 
 /** Names the app in the error of some work. The cancellation of the step is no failure of the app. */
-export async function blamingApp({ signal }: StackStep, name: string, work: Promise<void>): Promise<void> {
+export async function blamingApp({ deps, stack, signal }: StackStep, name: string, work: Promise<void>): Promise<void> {
   const failure = await failureOf(work);
   if (failure === undefined) return;
   signal.throwIfAborted();
-  throw new ShoalError(failure.code, msg('stacks.app-failed', { name, reason: failure.codedMessage }));
+  const reason = maskOutput(deps, stack, failure.codedMessage);
+  throw new ShoalError(failure.code, msg('stacks.app-failed', { name, reason }));
 }
 
 /** Deletes apps side by side. Those that depend on others go first. */

@@ -23,6 +23,7 @@ import { addRoutes, deployAppStep, lateRoutesOf } from './deploy-app.ts';
 import type { StacksDeps } from './deps.ts';
 import { seedDeletionsOf } from './directories.ts';
 import { forkSteps } from './extension-points.ts';
+import { maskOutput } from './known-values.ts';
 import { chunkRecords } from './records.ts';
 import { releaseCommandStep } from './run-release-command.ts';
 import { onStack, type StackStep } from './stack-step.ts';
@@ -104,7 +105,7 @@ function checkNoCrash(deps: StacksDeps, { stack, record }: Op<StackInput>, chang
     record.kind === 'stack-adopt' || (deploy?.previous !== undefined && deploy.rollbackTo === undefined);
   const crash = deploy !== undefined && canReturn && crashOf(deps, stack, deploy);
   if (crash && !pausesOnFailure(deps.records, stack, changes, crash.app))
-    throw new ShoalError('container-exited', crash.reason);
+    throw new ShoalError('container-exited', maskOutput(deps, stack, crash.reason));
 }
 
 const namesOf = (objects: readonly { readonly name: string }[] = []): string[] => objects.map(({ name }) => name);

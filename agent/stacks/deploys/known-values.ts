@@ -63,10 +63,9 @@ export function knownValuesOf(deps: StacksDeps, stack: string): Values {
   return [...names].map(([value, name]) => [name, value]);
 }
 
-/** Masks a stack's known values in the output that a message quotes. Call it before the message is stored, while the values still exist. */
+/** Masks a stack's known values in what a message quotes, such as output or an error of Docker. Call it before the message is stored, while the values still exist. */
 export function maskOutput(deps: StacksDeps, stack: string, message: Message): Message {
-  return mapFreeText(message, (text, name) => {
-    if (name !== 'output') return text;
+  return mapFreeText(message, (text) => {
     try {
       return textMaskOf(knownValuesOf(deps, stack))(text);
     } catch (error) {

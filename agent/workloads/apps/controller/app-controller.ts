@@ -144,11 +144,10 @@ export class AppController {
       await this.#deps.operations.changeDeployment(app, deployment, (current) => withStops(current, []));
   }
 
-  /** Masks the output in a container's reason, which operations, rollouts and events then store. */
+  /** Masks what a container's reason quotes, which operations, rollouts and events then store. */
   #masked(container: PlacedContainer): PlacedContainer {
     const { reason } = container;
-    if (reason?.codedDetail === undefined || !JSON.stringify(reason.codedDetail).includes('"output":'))
-      return container;
+    if (reason === undefined) return container;
     const masked = this.#deps.extensions.one(outputMask)(this.#stack, fromDetail(reason));
     return { ...container, reason: { code: reason.code, ...toDetail(masked, REASON_LENGTH) } };
   }

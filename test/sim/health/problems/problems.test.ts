@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
@@ -144,6 +144,29 @@ it.each(['first', 'later'])('shows no secret that only a failed %s deploy had', 
     const listed = (await listFor(mesh)).filter(({ kind }) => kind === 'deploy.failed');
     expect(listed.map(({ subject }) => subject).sort()).toEqual(['shop', 'team/web']);
     expect(listed.filter((each) => JSON.stringify(each).includes('hunter')).map(({ subject }) => subject)).toEqual([]);
+    for (const { evidence } of listed) expect(evidence?.detail).toMatch(/refused \$\{API_TOKEN\}/);
+  }),
+);
+
+it.each([
+  ['first', 'crashes', /refused \$\{WORD\}/],
+  ['first', 'cannot start', /exec: "\$\{WORD\}": not found/],
+  ['later', 'crashes', /refused \$\{WORD\}/],
+  ['later', 'cannot start', /exec: "\$\{WORD\}": not found/],
+])('shows why the app of a %s deploy with variables %s, without their values', (which, fault, shown) =>
+  onMesh({ hosts: 1 }, async (mesh) => {
+    const shop = stackOn(mesh);
+    if (which === 'later') await shop.up({ web: '' });
+    const refusal = new ShoalError('create-failed', verbatim('exec: "hunter-22": not found'));
+    if (fault === 'cannot start') vi.spyOn(mesh.host(1).engine, 'start').mockRejectedValue(refusal);
+    const web = '{ image: "test:1", restart: always, command: [sh, -c, "echo refused $WORD; exit 3"] }';
+    const files = { 'compose.yaml': `services: { web: ${web} }`, '.env': 'WORD=hunter-22' };
+    await mesh.finished(1, await begin(mesh, 1, await shop.commandOf({}, { compose: { files } })), 5 * MINUTE_MS);
+    const listed = await listFor(mesh);
+    expect(listed).toMatchObject([{ kind: 'deploy.failed', evidence: { detail: expect.stringMatching(shown) } }]);
+    expect(JSON.stringify(listed)).not.toContain('hunter');
+    const ofGuest = await listFor(mesh, { id: 'gus', role: 'guest' });
+    expect(ofGuest[0]?.evidence?.detail).toContain('(hidden)');
   }),
 );
 
