@@ -90,8 +90,8 @@ export const stacks = {
   'stacks.finished-not-repeated':
     'This app has finished and has not changed, so it does not run again. To run it: shoal restart {stack}/{name}',
   'stacks.no-fit': 'No host can take {names}{names|| together}. {reasons*; }',
-  'stacks.no-memory': '{app} needs {needed} of memory, and {left} would be left',
-  'stacks.no-cpu': '{app} needs {needed} CPUs, and {left} would be left',
+  'stacks.no-memory': '{app} needs {needed} of memory, but only {left} is free',
+  'stacks.no-cpu': '{app} needs {needed} {needed|CPU|CPUs}, but only {left} {left|is|are} free',
   'stacks.no-port': 'port {port} is taken',
   'stacks.max-per-host': '{app} allows {max} per host',
   'stacks.last-output': 'Its last output: {output}',
@@ -112,6 +112,7 @@ export const stacks = {
   'stacks.waiting-for': 'needs {names}',
   'stacks.left-starting':
     'Still starting, and left running to finish: {names}. Deploy again to wait for {names|it|them} and complete the stack. Watch with: shoal logs {app}',
+  'stacks.left-unready': 'Left running, but not ready: {names}.',
   'stacks.left-needed': 'Not undone, because a starting app may need {names|it|them}: {names}.',
   'stacks.removed-unchecked':
     'Removed, and possibly still importing data: {names}. Shoal cannot tell when a service is up if its Compose file gives it no health check and no published TCP port. Check the data, and add a health check.',
