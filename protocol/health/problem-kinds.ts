@@ -22,6 +22,7 @@ export const problemKinds = {
   'backup.damaged': 'critical',
   'backup.overdue': 'warning',
   'backup.prune-failed': 'warning',
+  'backup.unreachable': 'warning',
   'build.failed': 'warning',
   'certificate.expiring': 'warning',
   'certificate.failed': 'warning',

@@ -32,5 +32,6 @@ export const offsite = {
   'offsite.partial': 'Backup {id} is partial: {count} {count|item|items} failed, such as {names}. {reason}',
   'offsite.prune-failed': 'Old backups in {target} could not be deleted. {reason}',
   'offsite.check-failed': 'Backup target {target} could not be checked. {reason}',
+  'offsite.unreachable': 'Backup target {target} is unavailable. {reason}',
   'offsite.event-requested': 'Requested: {operation}',
 } as const;

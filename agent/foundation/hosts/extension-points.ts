@@ -43,6 +43,8 @@ export interface Finding {
   readonly version?: number | undefined;
   /** The apps of its stack whose problems it explains. */
   readonly affects?: readonly string[] | undefined;
+  /** Other problems that are its effects, of any stack. */
+  readonly explains?: readonly Pick<Finding, 'kind' | 'stack' | 'key'>[];
   /** When a single failure happened. Absent for a lasting condition. A failure needs a `key` that is unique in the mesh. */
   readonly at?: string;
   /** True for a failure that is no longer listed. Channels still get it, so that a quick retry does not hide it. */

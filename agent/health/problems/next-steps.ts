@@ -67,6 +67,7 @@ export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
   'backup.damaged': showTarget,
   'backup.overdue': ({ stack }) => ({ operation: 'createBackup', body: stack ? { stack } : {} }),
   'backup.prune-failed': showTarget,
+  'backup.unreachable': showTarget,
   'build.failed': () => ({ operation: 'listBuilds' }),
   'certificate.expiring': () => ({ operation: 'listCertificates' }),
   'certificate.failed': () => ({ operation: 'retryAcmeOrders' }),
@@ -138,6 +139,7 @@ const adviceByKind: Readonly<Partial<Record<ProblemKind, Message>>> = {
   'backup.check-failed': msg('problems.fix-target'),
   'backup.overdue': msg('problems.fix-backup'),
   'backup.prune-failed': msg('problems.fix-target'),
+  'backup.unreachable': msg('problems.fix-target'),
   'host.lost': msg('problems.start-host'),
   'host.shut-down': msg('problems.start-host'),
 };

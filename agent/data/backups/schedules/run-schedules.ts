@@ -18,6 +18,9 @@ import { copyRecords } from '../../../storage/volumes/records.ts';
 import { isStackStopped } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { backupOperation } from '../core/operations.ts';
+import { targetRecords } from '../places/records.ts';
+import { targetStateRecords } from '../records.ts';
+import { retryAfterOutage } from '../targets/core/outages.ts';
 import { followFailure, nextBackupMs, stateOf, withFailure } from './core/due.ts';
 import { backupToGiveUp, deletionTimesOf, lifetimeWrites } from './core/retention.ts';
 import { scheduleOf } from './core/schedules.ts';
@@ -50,17 +53,21 @@ export function runSchedules(deps: SchedulesDeps): void {
     [backupRecords, copyRecords].some((kind) => catalog.keys(kind.prefix(stack)).length > 0)
       ? [stack]
       : [];
+  const mayBeOverdue = () => [
+    MESH,
+    ...catalog.list(stateRecords.prefix()).flatMap(({ key, value }) => (value.failure ? stackIn(key) : [])),
+  ];
   controllers.define({
     name: 'backup-schedules',
     watches: [
       watchRecords(catalog, [...ofStacks, stackRecords], (key) => ifItHasData(stackIn(key))),
       watchRecords(catalog, [meshScheduleRecord, meshStateRecord, meshBackupRecords], () => [MESH]),
       watchRecords(catalog, [resourceRecords(defaultBackups)]),
-      watch(deps.hostChanges.status, () => [
-        MESH,
-        ...catalog.list(stateRecords.prefix()).flatMap(({ key, value }) => (value.failure ? stackIn(key) : [])),
-      ]),
-      runningOperations.watch(backupOperation.is, ({ stack = MESH, state }) => (state === 'running' ? [] : [stack])),
+      watch(deps.hostChanges.status, mayBeOverdue),
+      watchRecords(catalog, [targetRecords, targetStateRecords], mayBeOverdue),
+      runningOperations.watch(backupOperation.is, ({ stack = MESH, state }) =>
+        state === 'running' ? [] : [stack, ...mayBeOverdue()],
+      ),
     ],
     keys: () => new Set([MESH, ...ofStacks.flatMap((kind) => catalog.keys(kind.prefix()).map(stackIn))]),
     stewardKey: (key) => scheduleStewardKeyOf(key || undefined),
@@ -90,6 +97,7 @@ class ScheduleRun {
     await this.#write(() =>
       followFailure(records, stack, () => downHostOf(this.#deps, stack).hostId !== undefined, clock.nowMs()),
     );
+    await this.#write(() => retryAfterOutage(records, stack));
     const nextMs = Math.min(await this.#startDue(), await this.#deleteExpired());
     if (nextMs < Infinity) return { requeueAfterMs: Math.max(0, nextMs - clock.nowMs()) };
   }

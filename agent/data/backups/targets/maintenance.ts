@@ -22,6 +22,7 @@ import { sortLogSnapshots } from '../wal/core/offsite-log.ts';
 import { walArchiveRecords } from '../wal/records.ts';
 import { openRepository } from './check-target.ts';
 import { operationOnTarget, refusePrune } from './core/decisions.ts';
+import { lastReachedAt } from './core/outages.ts';
 import { planPrune } from './core/plan-prune.ts';
 import { maintenanceDueMs, stateAfter, targetStateOf } from './core/target-state.ts';
 import { syncIndex } from './index-backups.ts';
@@ -130,14 +131,15 @@ export function scheduleMaintenance(deps: BackupsDeps): void {
       const record = records.get(targetRecords.key({ name: target }));
       if (record === undefined || operationOnTarget(records, target) !== undefined) return;
       const state = targetStateOf(records, target);
+      const reachedAt = lastReachedAt(records, record, state);
       const nowMs = clock.nowMs();
       const isInUse =
         schedulesUsing(records, target) && backupsIn(records, target).some((each) => each.meshId === meshId);
       const hasGarbage =
         !record.isAppendOnly && (isInUse || catalog.keys(backupDeletionRecords.prefix(target)).length > 0);
-      const checkMs = isInUse ? maintenanceDueMs(state, 'check') : Infinity;
+      const checkMs = isInUse ? maintenanceDueMs(state, 'check', reachedAt) : Infinity;
       const pruneMs = hasGarbage
-        ? Math.max(maintenanceDueMs(state, 'prune'), whyNotPrune(deps, target) ? nowMs + POSTPONE_MS : 0)
+        ? Math.max(maintenanceDueMs(state, 'prune', reachedAt), whyNotPrune(deps, target) ? nowMs + POSTPONE_MS : 0)
         : Infinity;
       const dueMs = Math.min(checkMs, pruneMs);
       if (dueMs > nowMs) return { requeueAfterMs: dueMs < Infinity ? dueMs - nowMs : undefined };

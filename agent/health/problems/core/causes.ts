@@ -10,6 +10,7 @@ interface Related {
   readonly app?: string | undefined;
   readonly hostId?: string | undefined;
   readonly affects?: readonly string[] | undefined;
+  readonly explains?: readonly Pick<Related, 'kind' | 'stack' | 'key'>[];
   readonly at?: string;
 }
 
@@ -41,6 +42,8 @@ export const isHostDown = ({ kind }: { readonly kind: string }): boolean =>
 
 const placeOf = ({ stack, app, hostId, key }: Related): string => (app ? `${stack}/${app}` : `${hostId} ${key}`);
 
+const identityOf = ({ kind, stack, key }: Pick<Related, 'kind' | 'stack' | 'key'>): string => `${kind} ${stack} ${key}`;
+
 /** Returns a function that lists the problems of the same app or disk that explain a problem, the deepest first. */
 export function earlierInChain<T extends Related>(all: readonly T[]): (problem: T) => T[] {
   const byPlace = Map.groupBy(all, placeOf);
@@ -54,7 +57,7 @@ export function earlierInChain<T extends Related>(all: readonly T[]): (problem: 
 type Dependencies = (stack: string, app: string) => readonly string[];
 
 /**
- * Groups problems by their root cause: a host that is down, a volume, a deploy, an app that others depend on, or a crash.
+ * Groups problems by their root cause: a host that is down, a backup target, a volume, a deploy, an app that others depend on, or a crash.
  * Each problem is in exactly one group, and each key is in its own.
  */
 export function groupByCause<T extends Related>(all: readonly T[], dependenciesOf: Dependencies): Map<T, T[]> {
@@ -80,6 +83,7 @@ function causesAmong<T extends Related>(all: readonly T[], dependenciesOf: Depen
   const affecting = new Map<string, T>(
     all.flatMap((each) => (each.affects ?? []).map((app) => [`${each.stack}/${app}`, each])),
   );
+  const explaining = new Map(all.flatMap((each) => (each.explains ?? []).map((effect) => [identityOf(effect), each])));
 
   const bySubject = new Map(all.map((each) => [`${each.kind} ${each.subject}`, each]));
   const ofSameSubject = ({ kind, subject }: T) =>
@@ -87,7 +91,9 @@ function causesAmong<T extends Related>(all: readonly T[], dependenciesOf: Depen
 
   function causeOf(problem: T): T | undefined {
     const { kind, stack, app, hostId, at } = problem;
-    // A failure outlasts its cause, and may have lost data.
+    const named = explaining.get(identityOf(problem));
+    if (named) return named;
+    // Any other failure outlasts its cause, and may have lost data.
     if (at !== undefined || isHostDown(problem)) return undefined;
     // A full disk is no effect of a host that is down. It may be the reason.
     const direct =

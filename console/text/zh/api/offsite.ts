@@ -27,6 +27,7 @@ export const offsite: Record<keyof typeof english, string> = {
   'offsite.ask-admin': '备份的这一部分失败。网格管理员可以查看原因。',
   'offsite.partial': '备份 {id} 不完整：{count} 项失败，例如 {names}。{reason}',
   'offsite.prune-failed': '无法删除 {target} 中的旧备份。{reason}',
+  'offsite.unreachable': '备份目标 {target} 不可用。{reason}',
   'offsite.check-failed': '无法检查备份目标 {target}。{reason}',
   'offsite.event-requested': '已请求：{operation}',
 };

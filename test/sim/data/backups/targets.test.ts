@@ -3,9 +3,11 @@ import { paths, tagsOf } from '../../../../agent/data/backups/places/restic/layo
 import { targetStateOf } from '../../../../agent/data/backups/targets/core/target-state.ts';
 import { begin, seeds } from '../../framework/agent-scenario.ts';
 import { atEveryStep } from '../../framework/every-step.ts';
+import { listFor } from '../../health/problems/list-problems.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
 import { onlyReplica, powerOff } from '../../storage/volumes/scenario.ts';
 import { type BackupSite, backUp, putTarget, repository, withTarget } from './scenario.ts';
+import { scheduleOn } from './schedule-scenario.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -120,6 +122,40 @@ it('reports a target that is down, full, refuses the keys or is damaged, until t
     await site.idle();
     expect([site.problems(), stored.prunes]).toEqual([[], prunes + 1]);
   }));
+
+it.for(['backup', 'check'] as const)('lists a dead target as one problem, until a %s succeeds there', (work) =>
+  withTarget(async (site) => {
+    const { mesh, first, stored } = site;
+    const listed = async () =>
+      (await listFor(mesh, undefined, first.number))
+        .filter(({ kind }) => /^(backup|maintenance)\./.test(kind))
+        .map(({ kind, effects }) => [kind, ...effects.map((effect) => effect.kind).sort()]);
+    await site.run();
+    await site.schedule();
+    await site.idle();
+    mesh.backupServer.fault = 'down';
+    await site.run({ stack: 'shop' });
+    expect(await listed()).toEqual([['backup.unreachable', 'maintenance.failed']]);
+
+    const expression = `${new Date(mesh.clock.nowMs() + 70_000).getUTCMinutes()} * * * *`;
+    await mesh.run(first.number, {
+      kind: 'backup.schedule',
+      stack: 'shop',
+      places: ['main'],
+      schedule: { expression },
+    });
+    await mesh.advance(80_000);
+    for (const each of ['check', 'prune'] as const) await site.run(each);
+    expect(await listed()).toEqual([['backup.unreachable', 'backup.overdue', 'maintenance.failed']]);
+
+    const { prunes } = stored;
+    mesh.backupServer.fault = undefined;
+    await site.run(work === 'backup' ? { stack: 'shop' } : work);
+    expect(site.problems()).toEqual([]);
+    await mesh.until('the prune that has failed', () => stored.prunes > prunes, 30_000);
+    await mesh.until('the overdue backup', () => scheduleOn(mesh).problems().length === 0, 60_000);
+  }),
+);
 
 it('backs up the other volumes when one fails, and follows the settings of each', () =>
   withTarget(async (site) => {

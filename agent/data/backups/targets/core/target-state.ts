@@ -10,6 +10,7 @@ import { type CatalogView, timestamp } from '../../../../foundation/catalog/core
 import type { Finding } from '../../../../foundation/hosts/extension-points.ts';
 import { targetRecords } from '../../places/records.ts';
 import { targetStateRecords } from '../../records.ts';
+import { isUnreached, outageOf } from './outages.ts';
 
 const MAINTENANCE_MS = 24 * 3_600_000;
 const RETRY_MS = 20 * 60_000;
@@ -21,11 +22,11 @@ export const targetStateOf = (view: CatalogView, target: string): BackupTargetSt
 /** True from a failed check until one of all data has passed. */
 export const isDamaged = (state: BackupTargetState): boolean => state.check?.problem?.code === 'conflict';
 
-/** Returns when the daily check or prune is due. Failures are retried a few times. */
-export function maintenanceDueMs(state: BackupTargetState, work: TargetWork): number {
+/** Returns when the daily check or prune is due. Failures are retried a few times, and at once if an unreachable target is back. */
+export function maintenanceDueMs(state: BackupTargetState, work: TargetWork, reachedAt: string): number {
   const last = state[work];
   if (isDamaged(state)) return Infinity;
-  if (last === undefined) return 0;
+  if (last === undefined || (isUnreached(last) && reachedAt > last.at)) return 0;
   const isRetried = last.failures > 0 && last.failures < ATTEMPTS_MAX && last.problem?.code !== 'cancelled';
   return Date.parse(last.at) + (isRetried ? RETRY_MS : MAINTENANCE_MS);
 }
@@ -52,21 +53,27 @@ export function stateAfter(
   };
 }
 
+function maintenanceProblemOf(target: string, state: BackupTargetState, work: TargetWork): Finding | [] {
+  const { problem, failures = 0 } = state[work] ?? {};
+  if (problem === undefined || isUnreached(state[work])) return [];
+  // Maintenance often finds the lock of a restore, or of a host that has just died.
+  if (['in-progress', 'cancelled'].includes(problem.code) && failures < ATTEMPTS_MAX) return [];
+  const reason = fromDetail(problem);
+  if (work === 'check' && isDamaged(state)) return { kind: 'backup.damaged', subject: target, message: reason };
+  return {
+    kind: `backup.${work}-failed`,
+    subject: target,
+    message: msg(work === 'prune' ? 'offsite.prune-failed' : 'offsite.check-failed', { target, reason }),
+  };
+}
+
 /** Lists what is wrong with the targets. Each problem lasts until the next success. */
 export const targetProblems = (view: CatalogView): Finding[] =>
-  view.list(targetRecords.prefix()).flatMap(({ value: { name: target, isAppendOnly } }) =>
-    (['check', 'prune'] as const).flatMap((work): Finding | [] => {
-      const state = targetStateOf(view, target);
-      const { problem, failures = 0 } = state[work] ?? {};
-      if (problem === undefined || (work === 'prune' && isAppendOnly)) return [];
-      // Maintenance often finds the lock of a restore, or of a host that has just died.
-      if (['in-progress', 'cancelled'].includes(problem.code) && failures < ATTEMPTS_MAX) return [];
-      const reason = fromDetail(problem);
-      if (work === 'check' && isDamaged(state)) return { kind: 'backup.damaged', subject: target, message: reason };
-      return {
-        kind: `backup.${work}-failed`,
-        subject: target,
-        message: msg(work === 'prune' ? 'offsite.prune-failed' : 'offsite.check-failed', { target, reason }),
-      };
-    }),
-  );
+  view.list(targetRecords.prefix()).flatMap(({ value: target }) => {
+    const state = targetStateOf(view, target.name);
+    return [
+      outageOf(view, target, state) ?? [],
+      maintenanceProblemOf(target.name, state, 'check'),
+      target.isAppendOnly ? [] : maintenanceProblemOf(target.name, state, 'prune'),
+    ].flat();
+  });
