@@ -79,6 +79,12 @@ export class EffectiveStatuses {
     return effectiveStatusOf(status, statusMs, nowMs - (engineDownSinceMs ?? nowMs));
   }
 
+  /** Returns when this member learned that a host's Docker engine is unreachable, on the wall clock, if it still is. */
+  engineDownAtMs(hostId: HostId): number | undefined {
+    const sinceMs = this.#engineDownSinceMs.get(hostId);
+    return sinceMs === undefined ? undefined : this.#clock.nowMs() - (this.#clock.monotonicMs() - sinceMs);
+  }
+
   /** Returns the time until a timeout may change {@link of}. It is infinite if none is running. */
   timeoutMs(hostId: HostId): number {
     const leftMs = (sinceMs: number | undefined, limitMs: number) =>

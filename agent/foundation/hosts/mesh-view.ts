@@ -361,6 +361,11 @@ export class MeshView extends AddressView {
     return this.#statuses.of(hostId);
   }
 
+  /** Returns since when a host's Docker engine has been unreachable, if it is. */
+  engineDownAtMs(hostId: HostId): number | undefined {
+    return this.#statuses.engineDownAtMs(hostId);
+  }
+
   /** Returns the members that publish which hosts respond through the tunnel although their agent is down. */
   witnessIds(): readonly HostId[] {
     const canProbe = (hostId: HostId) => {

@@ -26,7 +26,12 @@ export function readReplicaStates({ catalog, view, volumePlacement }: Sources): 
   );
   const hostOf = (hostId: HostId) => {
     const host = view.host(hostId);
-    return { name: view.nameOf(hostId), awayAt: host && isDown(host.status) ? timeOf(host.sinceMs) : undefined };
+    const engineDownAtMs = view.engineDownAtMs(hostId);
+    return {
+      name: view.nameOf(hostId),
+      awayAt: host && isDown(host.status) ? timeOf(host.sinceMs) : undefined,
+      engineDownAt: engineDownAtMs === undefined ? undefined : timeOf(engineDownAtMs),
+    };
   };
   return (app) => {
     const { stack, name, uid } = app;
@@ -38,16 +43,12 @@ export function readReplicaStates({ catalog, view, volumePlacement }: Sources): 
     const unplaced = isCurrent
       ? { at: event.at, why: fromDetail({ detail: event.message, codedDetail: event.codedMessage }) }
       : undefined;
-    const changedAt = timeOf(
-      Math.max(Date.parse(app.updatedAt) || 0, ...containers.map(({ createdAt }) => Date.parse(createdAt) || 0)),
-    );
     return app.deployments.flatMap((deployment) =>
       listReplicaStates({
         deployment,
         containers: containers.filter(({ cluster }) => cluster === deployment.cluster),
         volumes: volumePlacement().ofVersion(app, deployment.cluster, readVersion(records, app, deployment.version)),
         unplaced,
-        changedAt,
         hostOf,
       }),
     );

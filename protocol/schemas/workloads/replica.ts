@@ -18,7 +18,8 @@ export const ReplicaState = Type.Union(
       ...replica,
       is: Type.Literal('waiting'),
       for: Type.Enum(['host', 'volume', 'copy', 'image', 'room', 'rollout']),
-      since: Timestamp,
+      /** Absent if the start of the wait is not known. */
+      since: Type.Optional(Timestamp),
       ...why,
     }),
     Type.Object({ ...replica, is: Type.Literal('failed'), ...why }),

@@ -19,13 +19,18 @@ export interface DeploymentFacts {
   readonly volumes: VersionVolumes;
   /** Why the last auction found no host, unless a container has been created since. */
   readonly unplaced: { readonly why: Message; readonly at: string } | undefined;
-  /** When the app or its containers last changed. A wait whose start is not known counts from then. */
-  readonly changedAt: string;
-  /** Returns a host's name, and since when it has been away if it is. */
-  readonly hostOf: (hostId: HostId) => { readonly name: string; readonly awayAt: string | undefined };
+  /** Returns a host's name, and since when it has been away or its Docker engine unreachable, if it is. */
+  readonly hostOf: (hostId: HostId) => {
+    readonly name: string;
+    readonly awayAt: string | undefined;
+    readonly engineDownAt: string | undefined;
+  };
 }
 
-type Described = Pick<Extract<ReplicaState, { is: 'waiting' }>, 'for' | 'since'> & { readonly why: Message };
+type Described = Pick<Extract<ReplicaState, { is: 'waiting' }>, 'for'> & {
+  readonly since?: string | undefined;
+  readonly why: Message;
+};
 
 /** Lists the state of each replica that a deployment wants, by number. A replica that has finished its work is no longer wanted. */
 export function listReplicaStates(facts: DeploymentFacts): ReplicaState[] {
@@ -40,8 +45,8 @@ export function listReplicaStates(facts: DeploymentFacts): ReplicaState[] {
       const state = replicaStateOf({ container, hasGivenUp, isStopped: stopped.includes(replica), volumeRefusal });
       const which = { cluster: deployment.cluster, replica, ...(container && { containerId: container.id }) };
       if (state.is === 'waiting') {
-        const { why, ...wait } = describeWait(state, facts);
-        return { ...which, is: 'waiting', ...wait, ...toDetail(why) };
+        const { why, since, ...wait } = describeWait(state, facts);
+        return { ...which, is: 'waiting', ...wait, ...(since && { since }), ...toDetail(why) };
       }
       if (state.is !== 'failed') return { ...which, is: state.is };
       const cause = containers.find((each) => each.replica === replica && each.reason)?.reason;
@@ -77,35 +82,37 @@ function slotsOf({ deployment, containers, volumes, hostOf }: DeploymentFacts) {
 }
 
 /** A global app also wants a replica on each host that it has skipped. */
-function skippedReplicas({ deployment, changedAt }: DeploymentFacts, others: readonly ReplicaState[]): ReplicaState[] {
+function skippedReplicas({ deployment }: DeploymentFacts, others: readonly ReplicaState[]): ReplicaState[] {
   const { cluster, homes = {}, skipped = [] } = deployment;
   return Object.entries(homes).flatMap(([number, home]): ReplicaState | [] => {
     const replica = Number(number);
     const host = skipped.find(({ hostId }) => hostId === home);
     if (host === undefined || others.some((other) => other.replica === replica)) return [];
     const why = msg('apps.replica-skipped', { host: host.hostName, reason: optionalMessage(host) ?? host.rule });
-    return { cluster, replica, is: 'waiting', for: 'room', since: changedAt, ...toDetail(why) };
+    return { cluster, replica, is: 'waiting', for: 'room', ...toDetail(why) };
   });
 }
 
-/** Names what a replica waits for, and since when. */
+/** Names what a replica waits for, and since when if that is known. */
 function describeWait(wait: Wait, facts: DeploymentFacts): Described {
-  const { deployment, unplaced, changedAt, hostOf } = facts;
+  const { deployment, unplaced, hostOf } = facts;
+  const outageAt = (hostId: HostId) => [hostOf(hostId).awayAt, hostOf(hostId).engineDownAt].sort()[0];
   if (wait.for === 'volume') {
-    const since = hostOf(wait.refusal.hostId).awayAt ?? unplaced?.at ?? changedAt;
+    const since = outageAt(wait.refusal.hostId) ?? unplaced?.at;
     return { for: 'volume', since, why: fromDetail(wait.refusal) };
   }
   if (wait.for === 'room') {
     if (unplaced !== undefined) return { for: 'room', since: unplaced.at, why: unplaced.why };
-    if (deployment.rollout === undefined) return { for: 'room', since: changedAt, why: msg('apps.replica-unplaced') };
-    return { for: 'rollout', since: changedAt, why: msg('apps.replica-awaits-rollout') };
+    if (deployment.rollout === undefined) return { for: 'room', why: msg('apps.replica-unplaced') };
+    return { for: 'rollout', why: msg('apps.replica-awaits-rollout') };
   }
-  const { hostId, hostStatus, image, createdAt, suspendedAt = changedAt } = wait.container;
-  const { name: host, awayAt = changedAt } = hostOf(hostId);
+  const { hostId, hostStatus, image, createdAt, suspendedAt } = wait.container;
+  const host = hostOf(hostId).name;
+  const awayAt = outageAt(hostId);
   if (wait.for === 'image') return { for: 'image', since: createdAt, why: msg('apps.replica-pulls', { host, image }) };
   if (wait.for === 'copy') return { for: 'copy', since: suspendedAt, why: msg('apps.replica-suspended', { host }) };
   // Its host is lost, and no other has room for its replacement.
-  if (isDown(hostStatus) && unplaced !== undefined && unplaced.at >= awayAt)
+  if (isDown(hostStatus) && unplaced !== undefined && unplaced.at >= (awayAt ?? ''))
     return { for: 'room', since: awayAt, why: unplaced.why };
   return { for: 'host', since: awayAt, why: whyAway(wait.container, host) };
 }

@@ -133,7 +133,10 @@ function ReplicaNotes({ states }: { readonly states: readonly ReplicaState[] }) 
       label: t('replica.why'),
       cell: (state) => ('detail' in state ? <MessageText of={state} /> : t('replica.stopped')),
     },
-    { label: t('replica.waitingFor'), cell: (state) => state.is === 'waiting' && <Age at={state.since} /> },
+    {
+      label: t('replica.waitingFor'),
+      cell: (state) => state.is === 'waiting' && state.since && <Age at={state.since} />,
+    },
   ];
   return (
     <Panel title={t('replica.notRunning')} isFlush>

@@ -122,3 +122,25 @@ it.each([
     expect(states(mesh)).toBe(expected);
   }),
 );
+
+it('counts the wait for a Docker engine from when it stopped, and gives no duration that it does not know', () =>
+  onMesh(three, async (mesh) => {
+    const notes = () => replicaNotes([itemOf(mesh)], mesh.clock.nowMs() + mesh.host(1).skewMs).join();
+    await deployed(mesh, 1, deployOf('web', 3));
+    await mesh.advance(120_000);
+    mesh.host(3).engine.crash();
+    await mesh.until('the wait', () => states(mesh) === 'running running waiting');
+    await mesh.advance(37_000);
+    expect(notes()).toMatch(/has been waiting for 3\ds: the Docker engine on h3/);
+
+    // Nothing records since when a replica has lacked a container before its first auction.
+    const app = mesh.host(1).platform.app('team', 'web')?.item ?? expect.unreachable();
+    const deployments = app.deployments.map((each) => ({ ...each, replicas: 4 }));
+    const replicaStates = mesh
+      .host(1)
+      .platform.replicaStates({ ...app, deployments })
+      .slice(3);
+    expect(replicaNotes([{ ...itemOf(mesh), replicaStates }], 0)).toEqual([
+      expect.stringMatching(/^team\/web\/3 is waiting: /),
+    ]);
+  }));
