@@ -51,6 +51,7 @@ const healthTones: Readonly<Record<Health, Tone>> = {
   unknown: 'warn',
   starting: 'busy',
   sleeping: 'idle',
+  scheduled: 'idle',
   stopped: 'idle',
 };
 

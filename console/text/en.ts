@@ -519,6 +519,7 @@ export const en = {
   'health.unknown': 'unknown',
   'health.starting': 'starting',
   'health.sleeping': 'sleeping',
+  'health.scheduled': 'scheduled',
   'health.stopped': 'stopped',
   'host.lost': 'unreachable',
   'host.shut-down': 'shut down',

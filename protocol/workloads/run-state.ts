@@ -16,3 +16,7 @@ export function runDurationMs({ attempts }: Pick<Run, 'attempts'>, nowMs: number
   if (startedAt === undefined) return undefined;
   return Math.max(0, (finishedAt === undefined ? nowMs : Date.parse(finishedAt)) - Date.parse(startedAt));
 }
+
+/** Checks whether a run says if its job works. A skipped or cancelled one does not. */
+export const hasResult = ({ state }: Pick<Run, 'state'>): boolean =>
+  ['succeeded', 'failed', 'timed-out', 'unknown'].includes(state);

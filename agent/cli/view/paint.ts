@@ -80,6 +80,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   expired: 'bad',
   stopped: 'dim',
   sleeping: 'dim',
+  scheduled: 'dim',
   removed: 'dim',
   left: 'dim',
   superseded: 'dim',

@@ -1,4 +1,5 @@
 import { msg, optionalMessage } from '../../../protocol/messages/message.ts';
+import { hasResult } from '../../../protocol/workloads/run-state.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
 import { FAILURE_LISTED_MS } from '../../foundation/hosts/problems.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
@@ -10,7 +11,7 @@ import { runRecords } from '../../workloads/apps/records.ts';
 export function* findFailedRuns({ records, ageMs }: CheckedState): Generator<Finding> {
   const results = records
     .list(runRecords.prefix())
-    .flatMap(({ value }) => (['succeeded', 'failed', 'timed-out', 'unknown'].includes(value.state) ? value : []))
+    .flatMap(({ value }) => (hasResult(value) ? value : []))
     .sort((a, b) => compareText(a.createdAt, b.createdAt));
   const latest = new Map(results.map((run) => [run.appUid, run]));
   for (const run of results.filter(({ state }) => state !== 'succeeded')) {

@@ -4,11 +4,13 @@ import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { isStillResponding } from '../../../protocol/workloads/container-status.ts';
 import { isCrashLooping } from '../../../protocol/workloads/crash-loop.ts';
+import { hasResult } from '../../../protocol/workloads/run-state.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import { runsOf } from '../../workloads/apps/core/runs.ts';
 import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { isInMaintenance } from '../../workloads/apps/problems.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
@@ -30,6 +32,7 @@ export function readAppHealth(sources: Sources, records: CatalogView, app: App):
   const { view, clock } = sources;
   const state = { records, view, nowMs: clock.nowMs(), ageMs: (at: string | number) => elapsedMs(clock, at) };
   const containers = view.containersOf(app.stack, app.name).filter(({ appUid }) => appUid === app.uid);
+  const lastResult = app.cron && runsOf(records, app).findLast(hasResult);
   return appHealthOf(app, {
     containers: containers.map((container) => ({ ...container, hostFault: view.faultOf(container.hostId) })),
     failing: failingOf(sources, records, app),
@@ -41,6 +44,7 @@ export function readAppHealth(sources: Sources, records: CatalogView, app: App):
       containers.some(
         (each) => isReachable(each) && isCrashLooping(each, state.nowMs) && !view.abilitiesOf(each.hostId).isTrusted,
       ),
+    hasFailedRun: lastResult !== undefined && lastResult.state !== 'succeeded',
     isStackStopped: isStackStopped(records, app.stack),
     // Containers are not stored on disk, so a restart of this agent or of the host's own forgets them.
     hasUnseenHost: view

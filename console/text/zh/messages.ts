@@ -511,6 +511,7 @@ export const zh: Messages = {
   'health.unknown': '未知',
   'health.starting': '启动中',
   'health.sleeping': '休眠中',
+  'health.scheduled': '等待定时运行',
   'health.stopped': '已停止',
   'host.lost': '不可达',
   'host.shut-down': '已关机',

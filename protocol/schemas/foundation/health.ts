@@ -1,9 +1,12 @@
 import Type from 'typebox';
 
 /** The only words for the state of a stack, an app, a database or a host. The glossary explains them. */
-export const Health = Type.Enum(['healthy', 'degraded', 'down', 'unknown', 'starting', 'sleeping', 'stopped'], {
-  description: 'Whether it serves now, however its last deploy ended. With `unknown`, it may well be serving.',
-});
+export const Health = Type.Enum(
+  ['healthy', 'degraded', 'down', 'unknown', 'starting', 'sleeping', 'scheduled', 'stopped'],
+  {
+    description: 'Whether it serves now, however its last deploy ended. With `unknown`, it may well be serving.',
+  },
+);
 export type Health = Type.Static<typeof Health>;
 
 export const HostFault = Type.Enum(['lost', 'shut-down', 'agent-down', 'docker-down', 'silent'], {

@@ -45,7 +45,8 @@ async function showStatus(session: Session): Promise<void> {
   ]);
   const running = operations.filter((operation) => operation.state === 'running');
   const self = hosts.find((host) => host.isSelf);
-  const wanted = apps.reduce((sum, app) => sum + (app.health === 'sleeping' ? 0 : app.desiredReplicas), 0);
+  const awake = apps.filter(({ health, cron }) => (cron ? health === 'healthy' : health !== 'sleeping'));
+  const wanted = awake.reduce((sum, app) => sum + app.desiredReplicas, 0);
   if (session.options.json === true) {
     return session.json({
       member: self?.name,

@@ -1,7 +1,7 @@
 import type { Health } from '../../../../protocol/schemas/foundation/health.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 
-const WORST_FIRST = ['degraded', 'unknown', 'starting', 'healthy', 'sleeping'] as const;
+const WORST_FIRST = ['degraded', 'unknown', 'starting', 'healthy', 'sleeping', 'scheduled'] as const;
 
 /**
  * Returns the worst state of a stack's apps and databases. It is down only if all apps with a route are, or all apps if none has one.
@@ -14,7 +14,7 @@ export function stackHealthOf(
 ): Health {
   const counted = databases.filter((health) => health !== 'healthy' || apps.length === 0);
   const parts = [...apps, ...counted.map((health) => ({ health, urls: [] }))];
-  const awake = parts.filter(({ health }) => health !== 'stopped' && health !== 'sleeping');
+  const awake = parts.filter(({ health }) => !['stopped', 'sleeping', 'scheduled'].includes(health));
   const routed = awake.filter(({ urls }) => urls.length > 0);
   if (awake.some(({ health }) => health === 'down'))
     return (routed.length > 0 ? routed : awake).every(({ health }) => health === 'down') ? 'down' : 'degraded';

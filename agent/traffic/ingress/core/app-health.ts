@@ -16,6 +16,8 @@ export interface AppFacts {
   readonly isInMaintenance?: () => boolean;
   /** Whether it keeps crashing, fails too many requests, or has lost the proxy of an ingress host. */
   readonly isUnstable?: boolean;
+  /** Whether the last run of a cron job that has a result did not succeed. */
+  readonly hasFailedRun?: boolean;
   readonly isStackStopped?: boolean;
   /** Whether a host still responds of which not even the last containers are known. */
   readonly hasUnseenHost?: boolean;
@@ -41,7 +43,7 @@ function healthOf(app: App, facts: AppFacts, ready: number, desired: number): He
   const { containers, failing } = facts;
   const observed = containers.filter((each) => staleReason(each) === undefined);
   if (app.state === 'deleting' || facts.isStackStopped) return 'stopped';
-  if (isJob(app)) return healthOfJob(app, observed);
+  if (isJob(app)) return healthOfJob(app, observed, facts);
   // A stopped container that has a replacement is not a stopped replica.
   const stopped =
     count(containers) -
@@ -71,8 +73,10 @@ const countStoppedWithout = ({ deployments }: App, containers: readonly Replica[
       stoppedOf(each).filter((n) => !containers.some((c) => c.cluster === each.cluster && c.replica === n)),
     ).length;
 
-/** A job with a schedule sleeps between its runs. */
-function healthOfJob({ cron }: App, observed: AppFacts['containers']): Health {
+/** A cron job is degraded from a failed run until one succeeds. One that a user has suspended is stopped. */
+function healthOfJob({ cron }: App, observed: AppFacts['containers'], { hasFailedRun }: AppFacts): Health {
+  const isScheduled = cron !== undefined && !cron.suspended;
+  if (isScheduled && hasFailedRun) return 'degraded';
   if (observed.some(isRunningOrStarting)) return 'healthy';
-  return cron ? 'sleeping' : 'stopped';
+  return isScheduled ? 'scheduled' : 'stopped';
 }

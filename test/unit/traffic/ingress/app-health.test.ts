@@ -36,7 +36,19 @@ it.each<[Health, string, Partial<Replica>[], Partial<AppFacts>?]>([
   expect(appHealthOf(app, { containers, ...facts }).health).toBe(health);
 });
 
+it.each<[Health, string, boolean, Partial<AppFacts>]>([
+  ['scheduled', 'it is between two runs', false, {}],
+  ['healthy', 'it runs', false, { containers: [ready as Replica] }],
+  ['degraded', 'its last run has failed', false, { hasFailedRun: true }],
+  ['stopped', 'a user has suspended it', true, { hasFailedRun: true }],
+])('a cron job is %s if %s', (health, _, suspended, facts) => {
+  const job = { ...app, mode: 'cron', cron: { suspended } } as App;
+  expect(appHealthOf(job, { containers: [], ...facts }).health).toBe(health);
+});
+
 it.each<[Health, Health, Health]>([
+  ['healthy', 'healthy', 'scheduled'],
+  ['sleeping', 'sleeping', 'scheduled'],
   ['down', 'down', 'healthy'],
   ['degraded', 'healthy', 'down'],
   ['unknown', 'healthy', 'unknown'],
