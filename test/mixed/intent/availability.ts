@@ -58,6 +58,7 @@ export async function checkFailedVisit(
 export function watchReplicas(run: Run): (containers: readonly DockerContainer[]) => Promise<void> {
   const { world, permits, journal } = run;
   let last = new Map<string, number>();
+  let lastAvailable: readonly DockerContainer[] = [];
   let lookedAtMs = 0;
   return async (containers) => {
     const [before, sinceMs] = [last, lookedAtMs];
@@ -69,6 +70,8 @@ export function watchReplicas(run: Run): (containers: readonly DockerContainer[]
         .entries()
         .map(([app, replicas]) => [app, replicas.length]),
     );
+    const earlier = lastAvailable;
+    lastAvailable = available;
     lookedAtMs = world.nowMs();
     for (const [path, count] of before) {
       const left = last.get(path) ?? 0;
@@ -83,7 +86,11 @@ export function watchReplicas(run: Run): (containers: readonly DockerContainer[]
       // Another user may have scaled the app up since the replica was stopped.
       const changesWithin = (ms: number) =>
         permits.find('stop', path, sinceMs).filter(({ fromMs }) => fromMs > sinceMs - ms).length;
-      const isRaised = changesWithin(count < wanted ? CRASH_MS : 0) > 1;
+      // A canary and the container that it will replace are one replica.
+      const numbers = new Set(
+        earlier.flatMap((each) => (appOf(each) === path ? [each.labels[labelKeys.replica]] : [])),
+      );
+      const isRaised = changesWithin(numbers.size < wanted ? CRASH_MS : 0) > 1;
       if (left < wanted - allowed && !isRaised && !mayBeDown(run, path, sinceMs))
         journal.fail(
           'visitors are served',

@@ -114,7 +114,9 @@ export class Expectations {
     // A count that was set by hand stays until the file changes its own.
     const [key, inFile] = [`${stack} app web replicas`, `${stack} source replicas web`];
     const isKept = !reset && before.facts.has(key) && before.facts.get(inFile) === after.facts.get(inFile);
-    if (!after.facts.has(`${stack} app web setting autoscale`) && !promote && !this.#overrides.has(`${stack} app web`))
+    // A promotion keeps the count, whether a hand or an earlier file has set it. The inventory cannot tell which.
+    const isKnown = !promote && !(isKept && before.stacks.get(stack)?.deploy?.cause === 'promotion');
+    if (!after.facts.has(`${stack} app web setting autoscale`) && isKnown && !this.#overrides.has(`${stack} app web`))
       expected.set(key, isKept ? before.facts.get(key) : after.facts.get(inFile));
     const isOriginQuiet = allRequests.every(({ may }) => may.every((each) => !each.startsWith(`${promote?.from} `)));
     if (promote !== undefined && isOriginQuiet)
