@@ -4,6 +4,8 @@ export const accessLogs = {
   'access-logs.write-failed':
     '{host} cannot write its access log, and drops the lines. Requests are not affected. Check its disk: {reason}',
   'access-logs.recovered': '{host} writes its access log again',
+  'access-logs.proxy-restarted':
+    'The proxy on {host} has restarted. Its access log can lack the requests of the last 2 s before that, or of the time when the agent was down',
   'access-logs.queue-full':
     'The proxy of {host} dropped {count} access log lines, because the agent was not running or could not keep up',
   // Notices for readers

@@ -86,6 +86,7 @@ export const stacks = {
     '"{name}" exists with other settings, which cannot be changed. Use another name, or mark it as external.',
   'stacks.started-again': 'This app has used up its restarts, so the deploy starts it again.',
   'stacks.still-failing': 'This app is unchanged, and a replica is failing (see shoal logs {app}): {reason}',
+  'stacks.opens-host-ports': '{name} will be reachable at {ports} on each host that runs it, without the ingress.',
   'stacks.job-not-repeated': 'This job has not changed, so it does not run again. To run it: shoal run {stack}/{name}',
   'stacks.finished-not-repeated':
     'This app has finished and has not changed, so it does not run again. To run it: shoal restart {stack}/{name}',

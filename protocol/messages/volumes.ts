@@ -75,6 +75,9 @@ export const volumes = {
     'The data at {target} is in volume "{old}", and this mount would replace it with an empty volume. Mount "{old}" to keep the data. To start empty, first run: shoal volume create {volume}',
   'volumes.ways-out':
     'Restore a backup and lose the later writes that no log archive has (shoal restore {stack} --only {volume}), or start empty and lose all data (shoal volume reset {volume}).',
+  'volumes.ways-out-without-backup':
+    'This mesh has no backup of the volume. Start empty and lose all data (shoal volume reset {volume}), and then upload any copy that you have.',
+  'volumes.see-ways-out': 'See your choices with: shoal volume show {volume}',
   'volumes.host-down':
     'Volume "{volume}" is on {host}, which is shut down or unreachable. Its replicas wait until the host is back. Only if the host is lost for good: {waysOut}',
   'volumes.agent-down':

@@ -1,7 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { Volume } from '../../../protocol/schemas/storage/volume.ts';
 import { volumePlugins } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import { commandCheck, commandHandler, extraWrites } from '../../foundation/catalog/extension-points.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
@@ -141,12 +140,11 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     pluginReport: () => plugins.report(),
   };
   const pluginProblemOf: PluginProblems = (driver, stack, apps) => plugins.problemOf(driver, stack, apps);
-  const withDetails = (volume: Volume): Volume =>
-    Object.assign({}, volume, ...deps.extensions.all(volumeDetails).map((read) => read(volume.stack, volume.name)));
+  const detailsOf = (stack: string, name: string) =>
+    Object.assign({}, ...deps.extensions.all(volumeDetails).map((read) => read(stack, name)));
   const api: VolumesApi = {
     volumes: {
-      list: (stack) =>
-        listVolumes(records, stateOf, (id) => deps.view.faultOf(id), pluginProblemOf, stack).map(withDetails),
+      list: (stack) => listVolumes(records, stateOf, (id) => deps.view.faultOf(id), pluginProblemOf, detailsOf, stack),
       chooseHost: (...args) => chooseHost(context, ...args),
       encryptPlugin: (...args) => encryptPlugin(context, ...args),
       pluginHosts: (driver) => plugins.hostsOf(driver),

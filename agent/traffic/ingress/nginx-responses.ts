@@ -54,15 +54,17 @@ export function parseAccessLog(body: Buffer): AccessLogChunk {
   const batches: AccessLogChunk['batches'][number][] = [];
   const dropped: AccessLogChunk['dropped'][number][] = [];
   let hasMore = false;
+  let isFirst = false;
   for (let start = 0, end = body.indexOf('\n'); end >= 0; end = body.indexOf('\n', start)) {
     const [first = '', second = '', count] = body.toString('latin1', start, end).split(' ');
     start = end + 1;
     if (first === 'more') hasMore = true;
+    else if (first === 'first') isFirst = true;
     else if (first === 'dropped') dropped.push({ routeId: second, count: Number(count) });
     else {
       batches.push({ routeId: first, lines: body.subarray(start, start + Number(second)) });
       start += Number(second);
     }
   }
-  return { batches, dropped, hasMore };
+  return { batches, dropped, hasMore, isFirst };
 }

@@ -35,6 +35,7 @@ export class FakeProxy implements HttpProxy {
   idleMsOf: (unit: string) => number = () => Number.MAX_SAFE_INTEGER;
   readonly #wanted = new Set<string>();
   #onWanted = () => {};
+  #wasLogTaken = false;
   readonly #accessLog: AccessLogChunk['batches'][number][] = [];
   readonly #counters = new Map<string, ProxyStats['routes'][number]>();
   readonly #transitions: ProxyStats['transitions'][number][] = [];
@@ -68,7 +69,15 @@ export class FakeProxy implements HttpProxy {
 
   async takeAccessLog(): Promise<AccessLogChunk> {
     this.#checkUp();
-    return { batches: this.#accessLog.splice(0), dropped: [], hasMore: false };
+    const isFirst = !this.#wasLogTaken;
+    this.#wasLogTaken = true;
+    return { batches: this.#accessLog.splice(0), dropped: [], hasMore: false, isFirst };
+  }
+
+  /** Loses the queue of the access log, as a restart of nginx does. */
+  loseAccessLog(): void {
+    this.#accessLog.length = 0;
+    this.#wasLogTaken = false;
   }
 
   async takePaths(): Promise<readonly PathBatch[]> {

@@ -139,7 +139,7 @@ export class AccessWriter {
 
   /** Stores one chunk of the queue. Returns it, or undefined if the proxy is down. */
   async #drain(): Promise<AccessLogChunk | undefined> {
-    const { proxy, forward, events, hostId, hostName: host } = this.#deps;
+    const { proxy, files, forward, events, hostId, hostName: host } = this.#deps;
     let chunk: AccessLogChunk;
     try {
       // Stopping does not abort the call, because the proxy has already given up the lines that are on their way.
@@ -152,6 +152,8 @@ export class AccessWriter {
     const count = chunk.dropped.reduce((sum, dropped) => sum + dropped.count, 0);
     this.droppedLines += count;
     if (count > 0) this.#report('access-log.dropped', msg('access-logs.queue-full', { host, count }));
+    if (chunk.isFirst && files.keys.length > 0)
+      this.#report('access-log.interrupted', msg('access-logs.proxy-restarted', { host }));
     let isStored = chunk.batches.length > 0;
     for (const [key, lines] of this.#byApp(chunk)) {
       if (!(await this.#write(key, lines))) isStored = false;

@@ -27,7 +27,7 @@ import { recreation, replacedRunsOf, undoOf, withoutKeptScaling } from './plan-a
 import { type DirectoriesInput, draftDirectories } from './plan-directories.ts';
 import { currentSecret, draftObjects, draftSecrets, draftVolumes, type PluginEncryptor } from './plan-objects.ts';
 import { draftReleaseCommands, type ReleaseCommandsInput } from './plan-release-commands.ts';
-import { isFailing, reportFailing, reportFinished, reportInterruptedStarts } from './report-apps.ts';
+import { isFailing, reportFailing, reportFinished, reportHostPorts, reportInterruptedStarts } from './report-apps.ts';
 import { reportStops } from './report-stops.ts';
 import { reportEffects } from './review/report-effects.ts';
 import { reviewPlan } from './review/review-plan.ts';
@@ -82,6 +82,7 @@ export function draftStack(draft: Draft, given: StackDraftInput): DraftedStack {
   const { apps, pruned, blocking, pins } = parts;
 
   reportFinished(draft, apps);
+  reportHostPorts(draft, stack, apps);
   reportFailing(draft, apps, fleet);
   if (fleet.isSplitEvenly) draft.report('warning', msg('stacks.split-evenly'));
   reportDiscardedWrites(draft, given, apps, written);

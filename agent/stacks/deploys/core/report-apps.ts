@@ -1,5 +1,6 @@
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { isCrashLooping } from '../../../../protocol/workloads/crash-loop.ts';
 import { countFinished, endedOf } from '../../../../protocol/workloads/ended-replicas.ts';
 import { isJob } from '../../../../protocol/workloads/run-state.ts';
@@ -7,6 +8,7 @@ import type { Draft } from './draft.ts';
 import { firstStartOf, hasData } from './first-starts.ts';
 import type { Fleet } from './host-capacity.ts';
 import type { DraftedApp } from './plan-apps.ts';
+import { deployedVersions } from './stack-data.ts';
 
 // What a plan says about the current state of its apps, where the deploy may not do what the user expects.
 
@@ -19,6 +21,22 @@ export function reportFinished(draft: Draft, apps: readonly DraftedApp[]): void 
     else if (countFinished(app) > 0) draft.report('note', msg('stacks.finished-not-repeated', names), definition.at);
   }
 }
+
+/** Notes the ports that a deploy opens directly on hosts. No route serves them, so the plan's addresses lack them. */
+export function reportHostPorts(draft: Draft, stack: string, apps: readonly DraftedApp[]): void {
+  const deployed = deployedVersions(draft.before, stack);
+  for (const { definition, version } of apps) {
+    const { name, at } = definition;
+    const open = deployed.filter(({ app }) => app === name).flatMap(hostPortsOf);
+    const ports = hostPortsOf(version).filter((port) => !open.includes(port));
+    if (ports.length > 0) draft.report('note', msg('stacks.opens-host-ports', { name, ports }), at);
+  }
+}
+
+const hostPortsOf = ({ spec }: Version): string[] =>
+  (spec.ports ?? []).flatMap(({ address = '0.0.0.0', host, protocol = 'tcp' }) =>
+    host === undefined ? [] : `${address}:${host}/${protocol}`,
+  );
 
 /** Warns of the unchanged apps that do not work, because a deploy succeeds without waiting for them. */
 export function reportFailing(draft: Draft, apps: readonly DraftedApp[], { containers, nowMs }: Fleet): void {

@@ -21,6 +21,7 @@ export function listVolumes(
   stateOf: HostStates,
   faultOf: (hostId: HostId) => HostFault | undefined,
   pluginProblemOf: PluginProblems,
+  detailsOf: (stack: string, name: string) => Pick<Volume, 'standby' | 'lastBackupAt'>,
   only?: string,
 ): Volume[] {
   const records = view.list(only === undefined ? volumeRecords.prefix() : volumeRecords.prefix(only));
@@ -44,9 +45,10 @@ export function listVolumes(
           users.map(({ app }) => app),
         );
       const fault = copy && faultOf(copy.hostId);
+      const details = detailsOf(stack, volume.name);
       const problem = reason
         ? { status: 'unreachable' as const, reason }
-        : copy && problemOfCopy(copy, stateOf, view, fault);
+        : copy && problemOfCopy(copy, stateOf, view, { fault, hasBackup: details.lastBackupAt !== undefined });
       const idle = copy || isRemote(value) ? 'ready' : 'unplaced';
       return {
         ...volume,
@@ -63,6 +65,7 @@ export function listVolumes(
         ...(operation && { operationId: operation.id }),
         users: [...new Map(users.map((user) => [`${user.app} ${user.target}`, user])).values()],
         oldCopies: listOldCopies(view, stack, volume.name),
+        ...details,
       };
     });
   });

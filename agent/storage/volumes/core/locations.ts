@@ -31,22 +31,29 @@ import { usableStandbys } from './standby-copies.ts';
 export type HostState = 'up' | 'drained' | 'down' | 'gone';
 export type HostStates = (hostId: HostId) => HostState;
 
-function waysOutOf(copy: VolumeCopy, view: CatalogView | undefined): Message {
+/** What is true now, but may not be later. A reason that is stored must not use it. */
+export interface PresentFacts {
+  readonly fault: HostFault | undefined;
+  readonly hasBackup: boolean;
+}
+
+function waysOutOf(copy: VolumeCopy, view: CatalogView | undefined, present: PresentFacts | undefined): Message {
   const volume = `${copy.stack}/${copy.volume}`;
   if (view && isOfReplica(view, copy)) return msg('ha.ways-out');
+  if (present === undefined) return msg('volumes.see-ways-out', { volume });
+  if (!present.hasBackup) return msg('volumes.ways-out-without-backup', { volume });
   return msg('volumes.ways-out', { stack: copy.stack, volume });
 }
 
 /**
  * Returns why the data of a copy is not available, with the ways out. With `view`, they include a failover to its standby.
- * All of them lose data, so they are given for a host that is down only if `fault` says that it no longer serves.
- * A reason that is stored must not pass `fault`, because it would outlast it.
+ * All of them lose data, so they are given for a host that is down only if its fault says that it no longer serves.
  */
 export function problemOfCopy(
   copy: VolumeCopy,
   stateOf: HostStates,
   view?: CatalogView,
-  fault?: HostFault,
+  present?: PresentFacts,
 ): { readonly status: 'missing' | 'unreachable'; readonly reason: Message } | undefined {
   const names = { volume: `${copy.stack}/${copy.volume}`, host: copy.hostName };
   if (copy.state === 'active' && copy.awaited !== undefined) {
@@ -63,7 +70,7 @@ export function problemOfCopy(
           host: standby.hostName,
           takenAt: standby.standby.finished.takenAt,
         })
-      : waysOutOf(copy, view),
+      : waysOutOf(copy, view, present),
   };
   const reasons = {
     lost: msg('volumes.host-down', params),
@@ -74,7 +81,7 @@ export function problemOfCopy(
   };
   const state = stateOf(copy.hostId);
   if (state === 'gone') return { status: 'missing', reason: msg('volumes.host-gone', params) };
-  if (state === 'down') return { status: 'unreachable', reason: reasons[fault ?? 'silent'] };
+  if (state === 'down') return { status: 'unreachable', reason: reasons[present?.fault ?? 'silent'] };
   return copy.isMissing === true ? { status: 'missing', reason: msg('volumes.missing', params) } : undefined;
 }
 

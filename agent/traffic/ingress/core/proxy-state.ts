@@ -230,6 +230,8 @@ export interface AccessLogChunk {
   readonly dropped: readonly { readonly routeId: string; readonly count: number }[];
   /** Whether the queue has more. A chunk holds about 2 MiB. */
   readonly hasMore: boolean;
+  /** Whether it is the first chunk since the proxy started. The queue of the proxy before it is lost. */
+  readonly isFirst: boolean;
 }
 
 /** The requests to one path. Its IDs are replaced by `*`, and it has no query. */

@@ -71,7 +71,7 @@ function access_log.write(ctx, status)
 end
 
 --- Removes the oldest batches. Each is `ROUTE_ID LENGTH`, a line feed and its lines. Then follow the lines `dropped ROUTE_ID COUNT`,
---- and `more` if the queue is not empty.
+--- `first` if this is the first call since nginx started, and `more` if the queue is not empty.
 function access_log.take(routes)
   local parts, size = {}, 0
   while size < CHUNK_BYTES do
@@ -89,6 +89,7 @@ function access_log.take(routes)
       if count > 0 and counters:incr("dropped " .. id, -count) then table.insert(parts, ("dropped %s %d\n"):format(id, count)) end
     end
   end
+  if ngx.shared.state:safe_add("was_log_taken", true) then table.insert(parts, "first\n") end
   if size >= CHUNK_BYTES then table.insert(parts, "more\n") end
   return parts
 end

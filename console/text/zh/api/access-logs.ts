@@ -3,6 +3,8 @@ import type { accessLogs as english } from '../../../../protocol/messages/access
 export const accessLogs: Record<keyof typeof english, string> = {
   'access-logs.write-failed': '{host} 无法写入访问日志，正在丢弃日志行。请求不受影响。请检查其磁盘：{reason}',
   'access-logs.recovered': '{host} 已恢复写入访问日志',
+  'access-logs.proxy-restarted':
+    '{host} 的代理已重启。其访问日志可能缺少重启前最后 2 秒的请求，或 agent 未运行期间的请求',
   'access-logs.queue-full': '{host} 的代理丢弃了 {count} 行访问日志，因为 agent 未运行或来不及处理',
   'access-logs.missing': '缺少 {host} 的日志行：{reason}',
   'access-logs.resumed': '{host} 已恢复响应。',

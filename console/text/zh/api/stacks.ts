@@ -67,6 +67,7 @@ export const stacks = {
   'stacks.differs': '“{name}”已存在且设置不同，这些设置无法修改。请换一个名称，或将其标记为 external。',
   'stacks.started-again': '此应用的重启次数已用完，因此本次部署会重新启动它。',
   'stacks.still-failing': '此应用未更改，且有副本持续失败（见 shoal logs {app}）：{reason}',
+  'stacks.opens-host-ports': '在运行 {name} 的每台主机上，可不经入口直接通过 {ports} 访问它。',
   'stacks.job-not-repeated': '此任务没有变化，因此不会再次运行。如需运行：shoal run {stack}/{name}',
   'stacks.finished-not-repeated': '此应用已结束且没有变化，因此不会再次运行。如需运行：shoal restart {stack}/{name}',
   'stacks.no-fit': '没有主机能容纳 {names}。{reasons*；}',

@@ -154,6 +154,20 @@ it('a full disk drops lines, and an event and the log itself say so', async () =
   });
 });
 
+it('an event says that a proxy has lost its queue, but not at its first start', async () => {
+  await withRoute(async (mesh, route) => {
+    const losses = () =>
+      mesh
+        .host(1)
+        .platform.events({})
+        .filter(({ kind }) => kind === 'access-log.interrupted');
+    await request(mesh, 2, route, '/before', {}, 3_000);
+    expect(losses()).toEqual([]);
+    mesh.host(2).proxy.loseAccessLog();
+    await mesh.until('the event', () => losses().length === 1, 10_000);
+  });
+});
+
 it("a later app with the same name gets none of a deleted app's requests, and an idle host does not poll", async () => {
   await withRoute(async (mesh, route) => {
     const beganMs = mesh.clock.nowMs();

@@ -13,6 +13,16 @@ function listen(mesh: MemoryMesh, ...ports: number[]): void {
 
 const containersOf = (mesh: MemoryMesh, app: string) => mesh.host(1).platform.containers({ stack: 'shop', app });
 
+it(
+  'a plan names a port that it opens on a host, once',
+  scenario(async (stack) => {
+    const notesOf = async (db: string) => (await stack.plan({ db })).notices.map(({ detail }) => detail).join('\n');
+    expect(await notesOf(onHost)).toContain('db will be reachable at 0.0.0.0:5432/tcp');
+    await stack.up({ db: onHost });
+    expect(await notesOf(`${onHost}, environment: { A: b }`)).not.toContain('reachable');
+  }),
+);
+
 describe('a service without a health check', () => {
   it.each([viaRoute, onHost])('with %s is up, also for depends_on, when one of its ports opens', (ports) =>
     scenario(async (stack, mesh) => {

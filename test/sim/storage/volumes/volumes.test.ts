@@ -90,7 +90,7 @@ describe('a volume', () => {
         await mesh.advance(60_000);
         expect(replicasOf(mesh)).toHaveLength(0);
         expect(volumesOf(mesh)).toMatchObject([
-          { status, detail: expect.stringMatching(/shoal restore.*volume reset/) },
+          { status, detail: expect.stringMatching(/no backup of the volume.*volume reset/) },
         ]);
         await deployed(mesh, other.number, { kind: 'volume.reset', ...onData, toHostId: other.id });
         await settledAt(mesh, 'db', 1, [other], 5_000);
