@@ -127,7 +127,7 @@ const NEXT_STEPS: Partial<Record<ErrorCode, string>> = {
   'catalog-full':
     'shoal image ls   (then remove images, or set a retention rule: shoal image set REPOSITORY --keep-last N)',
   'upstream-denied': 'shoal image upstream set HOST --username USER --password-file FILE',
-  'upstream-unavailable': 'try again later, or check its address: shoal image upstream ls, shoal backup target ls',
+  'upstream-unavailable': 'try again later, or check that the hosts can reach that address',
   internal: "try again; see the agent's log for details",
 };
 

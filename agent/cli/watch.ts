@@ -1,4 +1,6 @@
 import { exitCodes } from '../../protocol/errors.ts';
+import { findMessage } from '../../protocol/messages/find-message.ts';
+import { optionalMessage } from '../../protocol/messages/message.ts';
 import { rebootDefaults } from '../../protocol/schemas/fleet/reboot.ts';
 import { releaseLimits } from '../../protocol/schemas/fleet/release.ts';
 import { type AppOperation, isAppOperation, type Operation } from '../../protocol/schemas/foundation/operation.ts';
@@ -212,8 +214,12 @@ export function operationError(session: Session, operation: Operation): CliError
   return new CliError(exitCode, message, { lines, next: adviceFor(problem.code, operation) });
 }
 
-const withRetry = (next: string, { id, state, canRetry }: Operation): string =>
-  canRetry && state === 'failed' ? `${next}   (to try again: shoal op retry ${id})` : next;
+/** Adds the retry, unless the error says what must be corrected first. */
+function withRetry(next: string, { id, state, canRetry, problem }: Operation): string {
+  const fixes = ['problems.use-port', 'problems.use-check-port', 'problems.fix-check-command'] as const;
+  const needsFix = findMessage(optionalMessage(problem), ...fixes) !== undefined;
+  return canRetry && state === 'failed' && !needsFix ? `${next}   (to try again: shoal op retry ${id})` : next;
+}
 
 function adviceFor(code: string, operation: AppOperation): string {
   const name = `${operation.stack}/${operation.app}`;

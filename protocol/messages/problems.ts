@@ -58,6 +58,8 @@ export const problems = {
   'problems.start-host': 'Start the host, or repair its network. It rejoins by itself, with its data',
   'problems.use-port': 'Change the port of the route to {ports}, and deploy again',
   'problems.use-check-port': 'Change the port of the health check to {ports}, and deploy again',
+  'problems.fix-check-command':
+    'The image cannot run the program of the health check. Use a program that it has, or add that one to the image, and deploy again',
   'problems.free-memory':
     'Free some memory on its host, or reserve memory for the app so that it gets a host with room',
   'problems.raise-memory': 'Raise its memory limit to {size}',

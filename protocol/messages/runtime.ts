@@ -5,6 +5,7 @@ export const runtime = {
   'runtime.restarted': '{name} restarted (restart {count})',
   'runtime.started-externally': '{name} was started outside Shoal',
   'runtime.exited-after': '{name} exited with code {code} after {seconds} s',
+  'runtime.process-oom': 'a process of {name} {exit}',
   'runtime.oom-after': '{name} ran out of memory after {seconds} s',
   'runtime.healthy': '{name} is healthy',
   'runtime.unhealthy': '{name} is unhealthy',

@@ -44,7 +44,7 @@ export function trackIncidents(deps: TrackerDeps, onChange: () => void): () => r
     for (const [cause, group] of groupsOf(all.filter(({ isOver }) => !isOver))) {
       if (isHostDown(cause) || cause.isIncluded || silenceOf(cause)) continue;
       // The channels of another stack's team do not get the cause.
-      const effects = group.filter((each) => each !== cause && each.stack === cause.stack);
+      const effects = group.filter((each) => each !== cause && [undefined, each.stack].includes(cause.stack));
       const known = before.get(cause.id) ?? cause;
       const [worst = known] = elapsedMs(clock, cause.since) < ONSET_MS ? [known, ...effects].sort(bySeverity) : [];
       onsets.set(cause.id, { severity: worst.severity });
@@ -66,15 +66,17 @@ export function trackIncidents(deps: TrackerDeps, onChange: () => void): () => r
       const chosen = fairShare(problems.toSorted(bySeverity), problemList.teamOf, notificationLimits.incidents);
       const completed = await withEvidence(chosen);
       const effectsOf = coveredEffects(completed);
-      const covered = new Set([...effectsOf.values()].flat());
+      const causes = new Map([...effectsOf].flatMap(([cause, effects]) => effects.map((effect) => [effect, cause])));
       incidents = completed.map((problem) => {
         const { id, kind, at, stack, app, hostId } = problem;
+        const covering = causes.get(problem);
         const isIncluded =
           problem.isIncluded ||
-          covered.has(problem) ||
+          (covering !== undefined && covering.stack === stack) ||
           earlierOf(problem).some((cause) => bySeverity(cause, problem) <= 0);
         const message = incidentText(problem, effectsOf.get(problem) ?? []);
-        return { id, kind, message, isIncluded, ...withoutUndefined({ at, stack, app, hostId }) };
+        const isIncludedInMesh = covering !== undefined;
+        return { id, kind, message, isIncluded, isIncludedInMesh, ...withoutUndefined({ at, stack, app, hostId }) };
       });
       if (canonicalJson(incidents) !== canonicalJson(before)) onChange();
     },

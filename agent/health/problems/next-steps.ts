@@ -7,7 +7,7 @@ import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { writeBytes } from '../../../protocol/units.ts';
 import type { Finding } from '../../foundation/hosts/extension-points.ts';
-import { portAdviceOf } from '../../workloads/runtime/core/describe-listening.ts';
+import { knownFixOf } from '../../workloads/runtime/core/known-fix.ts';
 
 const MIB = 1024 ** 2;
 /** Twice a tiny limit is still too little for most programs. */
@@ -172,12 +172,12 @@ function memoryStepOf(finding: Finding, usual: SafeAction, version: Deployed | u
   };
 }
 
-/** Returns the step for a route or a health check that uses a port on which the container does not listen. */
-function portStepOf(
+/** Returns the step for a route or a health check that can never work as it is. */
+function knownFixStepOf(
   { kind, stack = '', app = '', message, evidence }: Finding,
   usual: SafeAction,
 ): NextStep | undefined {
-  const advice = portAdviceOf(message) ?? portAdviceOf(evidence);
+  const advice = knownFixOf(message) ?? knownFixOf(evidence);
   if (advice === undefined) return undefined;
   const next: SafeAction = kind === 'route.failing' ? { operation: 'listRoutes', query: { stack, app } } : usual;
   return { next, advice };
@@ -189,6 +189,6 @@ export function nextStepOf(finding: Finding, subject: string, version: Deployed 
   const next = finding.next ?? stepsByKind[kind]({ subject, stack, app });
   return (
     memoryStepOf(finding, next, version) ??
-    portStepOf(finding, next) ?? { next, advice: finding.advice ?? adviceByKind[kind] }
+    knownFixStepOf(finding, next) ?? { next, advice: finding.advice ?? adviceByKind[kind] }
   );
 }

@@ -2,7 +2,7 @@ import { type Message, msg, optionalMessage } from '../../../protocol/messages/m
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
-import { portAdviceOf } from '../../workloads/runtime/core/describe-listening.ts';
+import { knownFixOf } from '../../workloads/runtime/core/known-fix.ts';
 import { type ChangeSet, publishedPortsOf } from './core/change-set.ts';
 import { appsToKeep, firstStartOf, hasData } from './core/first-starts.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
@@ -13,11 +13,11 @@ import type { StacksDeps } from './deps.ts';
 const startingApps = ({ records, view }: StacksDeps, stack: string, { apps }: ChangeSet): string[] =>
   apps.flatMap(({ name }) => (firstStartOf(records, stack, name, view.containersOf(stack, name)) ? name : []));
 
-/** Checks whether a first start listens on other ports than its route or health check uses, so that waiting would not help. */
-function hasWrongPort({ records, view }: StacksDeps, stack: string, name: string): boolean {
+/** Checks whether a first start has a route or a health check that can never work, so that waiting would not help. */
+function needsFix({ records, view }: StacksDeps, stack: string, name: string): boolean {
   const container = firstStartOf(records, stack, name, view.containersOf(stack, name));
   // Without a health check or a route to wait for, it counts as ready at its deadline.
-  return container?.health !== 'none' && portAdviceOf(optionalMessage(container?.reason)) !== undefined;
+  return container?.health !== 'none' && knownFixOf(optionalMessage(container?.reason)) !== undefined;
 }
 
 /** Returns the apps that a revert leaves as they are. A user who cancels a deploy wants all of it undone, and old containers need their data back. */
@@ -48,7 +48,7 @@ export function describeLeftovers(
 ): Message[] {
   const { stack } = operation;
   const starting = startingApps(deps, stack, changes);
-  const unready = starting.filter((name) => hasWrongPort(deps, stack, name));
+  const unready = starting.filter((name) => needsFix(deps, stack, name));
   const names = starting.filter((name) => !unready.includes(name));
   const others = kept.filter((name) => !starting.includes(name) && appOf(operation, name).change !== 'unchanged');
   const volumes = volumesOf(deps.records, stack, inventoryOf(deps.records, stack))

@@ -19,6 +19,7 @@ import { deadlineMsOf } from './core/moves/evaluate-moves.ts';
 import { composeOperation } from './core/operation-view.ts';
 import { isReferencedByApp, retryCommand } from './core/operations.ts';
 import { deployRefOf } from './core/version-names.ts';
+import { readVersion } from './core/versions.ts';
 import type { ObserveMovesDeps } from './moves/observe-moves.ts';
 import { observeMoves } from './moves/observe-moves.ts';
 import { rebalancePlan } from './moves/rebalance-plan.ts';
@@ -45,7 +46,9 @@ export function appOperationKind({ catalog, view, clock }: Deps): OperationKind<
       const app = readApp(records, record.stack, record.app);
       const deployment = deploymentOf(record);
       if (app === undefined || deployment === undefined) return Date.parse(record.createdAt) + TIMEOUT_MS;
-      return shownDeadlineMs({ app, deployment }, record, clock.nowMs());
+      const version = readVersion(records, app, deployment.version);
+      const containers = view.containersOf(record.stack, record.app);
+      return shownDeadlineMs({ app, deployment, version }, record, containers, clock.nowMs());
     },
     failureOf(record) {
       const { paused } = deploymentOf(record)?.rollout ?? {};

@@ -6,7 +6,7 @@ import { nextStep } from '../../cli-error.ts';
 import type { CommandModule, Handle } from '../../command-module.ts';
 import { FIRST_COMMAND } from '../../help.ts';
 import type { Session } from '../../session.ts';
-import { count, formatBytes } from '../../view/format.ts';
+import { formatBytes } from '../../view/format.ts';
 import { operationTitle } from '../../view/operation-frame.ts';
 import { fetchProblems, printProblems } from '../../view/problems.ts';
 import { fieldLines } from '../../view/table.ts';
@@ -83,9 +83,7 @@ async function showStatus(session: Session): Promise<void> {
     ],
   ] as const;
   session.lines(fieldLines(fields, session.paint));
-  session.lines(
-    running.map((operation) => `${count(1, 'operation')} running: ${operationTitle(operation)}  ${operation.id}`),
-  );
+  session.lines(running.map((operation) => `running: ${operationTitle(operation)}  ${operation.id}`));
   session.lines(['']);
   printProblems(session, problems);
   if (apps.length === 0) session.suggest(FIRST_COMMAND);

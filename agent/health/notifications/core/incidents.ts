@@ -14,6 +14,8 @@ export interface Incident {
   readonly hostId?: string;
   /** True if a worse incident includes it. It then gets no message, but has not ended either. */
   readonly isIncluded?: boolean;
+  /** True if an incident of the mesh includes it, such as a dead backup target. Only its team's channels then get it. */
+  readonly isIncludedInMesh?: boolean;
 }
 
 /** One message to a channel. Each format lays out the same fields. */

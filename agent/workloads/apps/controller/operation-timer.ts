@@ -2,9 +2,11 @@ import { isDown } from '../../../../protocol/foundation/host-status.ts';
 import { problemOf } from '../../../../protocol/foundation/problem.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
+import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { healthyDeadlineOf } from '../../placement/core/resolved-spec.ts';
+import { healthyDeadlineMsOf } from '../../runtime/core/startup.ts';
 import { firstStarts } from '../core/deploy/lifecycle.ts';
 import type { DeploymentState } from './deployment-state.ts';
 import type { MachineWait } from './machine-wait.ts';
@@ -33,18 +35,29 @@ function timeoutMsOf({ app, deployment }: Pick<DeploymentState, 'app' | 'deploym
 }
 
 /**
- * Returns the deadline that users see. A new steward starts the usual time again, and a first start or a wait for machines
+ * Returns the deadline that users see. While new containers start, that is the earliest of their health deadlines.
+ * A new steward starts the usual time again, and a first start or a wait for machines
  * postpones it. Once it has passed, only the longest limit is certain.
  */
 export function shownDeadlineMs(
-  state: Pick<DeploymentState, 'app' | 'deployment'>,
-  { createdAt }: AppOperationRecord,
+  state: Pick<DeploymentState, 'app' | 'deployment' | 'version'>,
+  { id, createdAt }: AppOperationRecord,
+  containers: readonly ContainerState[],
   nowMs: number,
 ): number {
-  const { rollout } = state.deployment;
+  const { app, deployment, version } = state;
+  const { rollout } = deployment;
+  const allowedMs = healthyDeadlineMsOf({
+    ...version?.spec,
+    ...healthyDeadlineOf(app, deployment, deployment.version),
+  });
+  const readyByMs = containers
+    .filter(({ operationId, phase, ready }) => operationId === id && phase === 'running' && !ready)
+    .map(({ startedAt = '' }) => Date.parse(startedAt) + allowedMs)
+    .filter((atMs) => atMs > nowMs);
   const startMs = Date.parse(rollout?.openedAt ?? createdAt);
   const usualMs = startMs + (rollout?.healthyDeadlineMs ?? timeoutMsOf(state));
-  return usualMs > nowMs ? usualMs : startMs + LONGEST_MS;
+  return Math.min(usualMs > nowMs ? usualMs : startMs + LONGEST_MS, ...readyByMs);
 }
 
 /** Measures the timeout of a deployment's running operation. */

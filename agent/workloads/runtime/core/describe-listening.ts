@@ -1,4 +1,3 @@
-import { findMessage } from '../../../../protocol/messages/find-message.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { ListeningPorts } from '../../../../protocol/schemas/traffic/route-health.ts';
 
@@ -15,13 +14,4 @@ export function describeListening(port: number, listening: ListeningPorts | unde
   return loopbackPorts.length > 0
     ? msg('health.listens-on-loopback', shown(loopbackPorts))
     : msg('health.listens-on-nothing');
-}
-
-/** Returns what to correct, if a message says that a container listens on other ports. Commands and problems give this same advice. */
-export function portAdviceOf(message: Message | undefined): Message | undefined {
-  const { ports } = findMessage(message, 'health.listens-on')?.params ?? {};
-  if (ports === undefined) return undefined;
-  return findMessage(message, 'health.check-port-closed', 'health.check-refused')
-    ? msg('problems.use-check-port', { ports })
-    : msg('problems.use-port', { ports });
 }

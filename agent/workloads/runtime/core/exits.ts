@@ -80,9 +80,17 @@ export function countExit(c: ManagedContainer, exitCode: number, ranMs: number):
   return 'restart';
 }
 
-/** Records an OOM kill. On a busy host, Docker may report it after the exit, so the failure reason is corrected. */
+/**
+ * Records an OOM kill. The first of a run is an event, because a container can outlive the child that was killed.
+ * On a busy host, Docker may report a kill after the exit, so the failure reason is corrected.
+ */
 export function onOom(c: ManagedContainer): Effect[] {
+  const isFirst = !c.isOomSeen;
   c.isOomSeen = true;
+  if (c.lifecycle.phase === 'running' && isFirst) {
+    const message = msg('runtime.process-oom', { name: c.identity.name, exit: outOfMemory(c) });
+    return [timelineEvent('container.process-oom', message)];
+  }
   if (c.lifecycle.phase === 'completed' && c.lastExit?.code === KILLED)
     c.lastExit = { code: KILLED, isOomKilled: true };
   if (c.lifecycle.phase !== 'discarding' || c.lastExit?.code !== KILLED) return [];

@@ -7,9 +7,9 @@ import {
   type Running,
   restartsWhenUnhealthy,
 } from './container.ts';
-import { portAdviceOf } from './describe-listening.ts';
 import { explainCheck } from './explain-check.ts';
 import { afterCheck } from './health-check.ts';
+import { knownFixOf } from './known-fix.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
 import { healthyDeadlineMs } from './startup.ts';
 import { seconds, timelineEvent, toDiscarding, toReady, toStopping } from './transitions.ts';
@@ -50,7 +50,7 @@ export function onStartupEnd(c: ManagedContainer, running: Running, { nowMs }: C
 /** More time is advised only if no cause is known. */
 function whyNeverHealthy(running: Running, deadlineMs: number): Message {
   const result = running.lastCheck;
-  const advice = portAdviceOf(result);
+  const advice = knownFixOf(result);
   return result && advice
     ? msg('runtime.never-healthy-because', { seconds: seconds(deadlineMs), result, advice })
     : withLastCheck(running, msg('runtime.never-healthy', { seconds: seconds(deadlineMs) }));

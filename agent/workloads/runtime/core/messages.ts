@@ -101,6 +101,7 @@ export type TimelineKind =
   | 'container.started-externally'
   | 'container.exited'
   | 'container.oom'
+  | 'container.process-oom'
   | 'container.healthy'
   | 'container.unhealthy'
   | 'container.role-gained'

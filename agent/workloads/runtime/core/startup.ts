@@ -1,3 +1,4 @@
+import type { ResolvedSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { ManagedContainer } from './container.ts';
 
 /** The default time within which a new container must become healthy. */
@@ -7,7 +8,10 @@ export const HEALTHY_DEADLINE_MS = 5 * 60_000;
 const RESTART_FACTOR = 2;
 
 /** Returns the container's health deadline. The default never ends before the start period of its health check. */
-export const healthyDeadlineMs = ({ identity: { spec } }: Pick<ManagedContainer, 'identity'>): number =>
+export const healthyDeadlineMs = ({ identity }: Pick<ManagedContainer, 'identity'>): number =>
+  healthyDeadlineMsOf(identity.spec);
+
+export const healthyDeadlineMsOf = (spec: Pick<ResolvedSpec, 'healthyDeadlineMs' | 'health' | 'imageHealth'>): number =>
   spec.healthyDeadlineMs ?? Math.max(HEALTHY_DEADLINE_MS, (spec.health ?? spec.imageHealth)?.startPeriodMs ?? 0);
 
 /**

@@ -51,6 +51,8 @@ export const problems: Record<keyof typeof english, string> = {
   'problems.fix-backup': '请修正错误中指出的问题，然后创建备份',
   'problems.start-host': '请启动该主机或修复其网络。它会带着数据自动重新加入',
   'problems.use-port': '请将路由的端口改为 {ports}，然后重新部署',
+  'problems.fix-check-command':
+    '镜像无法运行健康检查所用的程序。请改用镜像中已有的程序，或将该程序加入镜像，然后重新部署',
   'problems.use-check-port': '请将健康检查的端口改为 {ports}，然后重新部署',
   'problems.free-memory': '请释放其主机的内存，或为应用预留内存，使其分配到有空间的主机',
   'problems.raise-memory': '请将其内存上限提高到 {size}',

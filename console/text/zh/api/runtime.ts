@@ -6,6 +6,7 @@ export const runtime: Record<keyof typeof english, string> = {
   'runtime.restarted': '{name} 已重启（第 {count} 次）',
   'runtime.started-externally': '{name} 在 Shoal 之外被启动',
   'runtime.exited-after': '{name} 运行 {seconds} 秒后退出，退出码 {code}',
+  'runtime.process-oom': '{name} 的一个进程{exit}',
   'runtime.oom-after': '{name} 运行 {seconds} 秒后内存耗尽',
   'runtime.healthy': '{name} 已通过健康检查',
   'runtime.unhealthy': '{name} 不健康',

@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { paths, tagsOf } from '../../../../agent/data/backups/places/restic/layout.ts';
 import { targetStateOf } from '../../../../agent/data/backups/targets/core/target-state.ts';
+import { webhookChannel } from '../../../framework/put-command.ts';
 import { begin, seeds } from '../../framework/agent-scenario.ts';
 import { atEveryStep } from '../../framework/every-step.ts';
 import { listFor } from '../../health/problems/list-problems.ts';
@@ -133,6 +134,11 @@ it.for(['backup', 'check'] as const)('lists a dead target as one problem, until 
     await site.run();
     await site.schedule();
     await site.idle();
+    const sent = new Set<string>();
+    mesh.postWebhook = async (_url, body) => {
+      for (const { kind } of JSON.parse(body).incidents) sent.add(kind);
+    };
+    await mesh.run(first.number, webhookChannel(first.platform, 'https://hooks.test/'));
     mesh.backupServer.fault = 'down';
     await site.run({ stack: 'shop' });
     expect(await listed()).toEqual([['backup.unreachable', 'maintenance.failed']]);
@@ -147,6 +153,7 @@ it.for(['backup', 'check'] as const)('lists a dead target as one problem, until 
     await mesh.advance(80_000);
     for (const each of ['check', 'prune'] as const) await site.run(each);
     expect(await listed()).toEqual([['backup.unreachable', 'backup.overdue', 'maintenance.failed']]);
+    expect([...sent]).toEqual(['backup.unreachable']);
 
     const { prunes } = stored;
     mesh.backupServer.fault = undefined;

@@ -31,6 +31,20 @@ it('starts the app on the standby within 45 s of a power cut, and says what was 
     ]);
   }));
 
+it('keeps a replica that a user has stopped stopped, on the standby', () =>
+  onMesh(three, async (mesh) => {
+    const { source, standby, third } = await withStandby(mesh, true);
+    const phases = () =>
+      third.platform.containers({ app: 'db' }).flatMap(({ hostId, phase }) => (hostId === standby.id ? phase : []));
+    const containerId = third.platform.containers({ app: 'db' })[0]?.id ?? expect.unreachable();
+    await mesh.run(third.number, { kind: 'container.power', ...db, containerId, action: 'stop' });
+    await mesh.advance(20_000);
+    cutPower(mesh, source);
+    await mesh.until('the failover', () => volumeOn(third).hostId === standby.id, 120_000);
+    await mesh.advance(60_000);
+    expect([phases(), writersOn(mesh, [standby, third])]).toEqual([['stopped'], []]);
+  }));
+
 it('stops a cut-off writer at least 5 s before the promotion, even if it ignores SIGTERM', () =>
   onMesh(three, async (mesh) => {
     const { source, standby } = await withStandby(mesh, true);

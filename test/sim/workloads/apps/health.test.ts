@@ -27,6 +27,15 @@ describe('a health check run by the agent', () => {
     });
   });
 
+  it('shows the health deadline as the end of the wait', async () => {
+    await onMesh(three, async (mesh) => {
+      const id = await begin(mesh, 1, { ...deployOf('web', 1, checked), rollout: { healthyDeadlineMs: 50_000 } });
+      await mesh.advance(35_000);
+      const until = mesh.host(1).platform.operation(id)?.waiting?.until ?? '';
+      expect((Date.parse(until) - mesh.clock.nowMs()) / 10_000).toBeCloseTo(1.5, 0);
+    });
+  });
+
   it('gives new containers until the deadline of their deploy, also when they replace others later', async () => {
     await onMesh(three, async (mesh) => {
       const slowly = async () => {

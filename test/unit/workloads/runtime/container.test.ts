@@ -238,7 +238,8 @@ describe('exits', () => {
   it('are reported as out of memory only after an OOM event with exit code 137', () => {
     const oom: ContainerEvent = { type: 'engine-oom' };
     const killed = at(lives.running);
-    step(killed, oom, ctx);
+    expect(step(killed, oom, ctx)).toMatchObject([{ kind: 'container.process-oom' }]);
+    expect(step(killed, oom, ctx)).toEqual([]);
     const events = step(killed, { type: 'engine-die', exitCode: 137, atMs: T }, ctx);
     expect(events).toContainEqual(expect.objectContaining({ kind: 'container.oom' }));
     const late = at(lives.running);

@@ -89,7 +89,9 @@ function updated(alert: TrackedAlert, isPresent: boolean, situation: Situation):
  */
 export function observe({ alerts: before, past }: DeliveryState, situation: Situation, maxBytes: number) {
   const { team } = situation;
-  const incidents = situation.incidents.filter(({ isIncluded }) => !isIncluded);
+  const incidents = situation.incidents.filter(
+    ({ isIncluded, isIncludedInMesh }) => !isIncluded && !(isIncludedInMesh && team === undefined),
+  );
   const live = new Map(incidents.map((incident) => [incident.id, incident]));
   const lasting = new Set(situation.incidents.map(({ id }) => id));
   // A host that had shut down and is now lost is not back.

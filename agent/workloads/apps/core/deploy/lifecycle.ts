@@ -8,7 +8,7 @@ import type { Version } from '../../../../../protocol/schemas/workloads/version.
 import { endedOf } from '../../../../../protocol/workloads/ended-replicas.ts';
 import { isReachable, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 import { healthyDeadlineOf } from '../../../placement/core/resolved-spec.ts';
-import { portAdviceOf } from '../../../runtime/core/describe-listening.ts';
+import { knownFixOf } from '../../../runtime/core/known-fix.ts';
 import { HEALTHY_DEADLINE_MS } from '../../../runtime/core/startup.ts';
 import { duration } from '../rollout/rollout.ts';
 
@@ -43,7 +43,7 @@ export function firstStarts({
 /** Says that a container has missed its health deadline, and what it is waiting for. More time is advised only if no cause is known. */
 export function lateMessage(container: ContainerState, deadlineMs: number): Message {
   const reason = container.reason ? fromDetail(container.reason) : msg('runtime.not-healthy-yet');
-  const advice = portAdviceOf(reason) ?? msg('apps.allow-longer-start');
+  const advice = knownFixOf(reason) ?? msg('apps.allow-longer-start');
   return msg('apps.not-ready-in-time', { name: container.name, deadline: duration(deadlineMs), reason, advice });
 }
 
