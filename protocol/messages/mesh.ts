@@ -21,6 +21,7 @@ export const mesh = {
     '{host} did not respond within {seconds} s while {activity}. Check it with `shoal doctor`, then try again.',
   'mesh.connection-closed': 'The connection closed before the host responded.',
   'mesh.too-many-calls': 'Too many concurrent requests from one host. Try again later.',
+  'mesh.broken-off-with': 'The transfer from {host} broke off. Check that host with `shoal host show {host}`.',
   'mesh.broken-off': 'The transfer between two hosts broke off.',
   'mesh.too-many-streams': 'Too many concurrent streams from one host. Try again later.',
   'mesh.host-failed': '{host} failed while {activity}: {reason}',

@@ -55,6 +55,11 @@ export class Replicator {
   async commit(records: readonly CatalogRecord[], { copiesElsewhere = 0, except }: CommitOptions = {}): Promise<void> {
     if (records.length === 0) return;
     if (1 + copiesElsewhere < WRITE_COPIES) await this.#storeOnAnother(records, except);
+    await this.commitLocally(records, except);
+  }
+
+  /** Stores the records on this member, or on two others if its disk fails. @throws ShoalError not-stored */
+  async commitLocally(records: readonly CatalogRecord[], except?: HostId): Promise<void> {
     try {
       await this.#deps.catalog.commit(records);
     } catch (error) {

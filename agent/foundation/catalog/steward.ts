@@ -46,7 +46,7 @@ export interface ShareGuard {
 
 export interface StewardDeps {
   readonly catalog: Catalog;
-  readonly replicator: Pick<Replicator, 'commit'>;
+  readonly replicator: Pick<Replicator, 'commit' | 'commitLocally'>;
   readonly commandTable: CommandTable;
   readonly clock: Clock;
   /** False while this member catches up after a start, a freeze or a partition. It would then decide on stale data. */
@@ -130,6 +130,11 @@ export class Steward {
       if (records.length > 0) await this.#deps.replicator.commit(records);
       if (refused !== undefined) throw refused;
     });
+  }
+
+  /** Stores what this host decides about its own data. It needs no other member, unless its disk is full. */
+  writeOwn(writes: readonly Write[]): Promise<void> {
+    return this.#deps.replicator.commitLocally(this.#deps.catalog.draft(writes));
   }
 
   /** Merges another member's records. A local disk failure is ignored, because that member stores them too. */

@@ -47,11 +47,12 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
     },
   });
   // The view returns the same list until its members change.
-  let alive: readonly HostId[] = [];
+  let stewards: readonly HostId[] = [];
   const compareMembers = (): void => {
-    if (alive !== view.aliveIds()) runtime.membersChanged();
-    alive = view.aliveIds();
+    if (stewards !== view.stewardIds()) runtime.membersChanged();
+    stewards = view.stewardIds();
   };
+  hostChanges.status.on(compareMembers);
   hostChanges.liveness.on(compareMembers);
   hostChanges.members.on(compareMembers);
   meshEvents.misjudged.on(compareMembers);

@@ -100,6 +100,7 @@ export class HostChanges {
     const reported = [
       host?.record?.engine.state,
       host?.record?.isShuttingDown,
+      host?.record?.isDiskFailing,
       host?.labels,
       host?.record?.volumePlugins,
       host?.record?.addresses,

@@ -82,6 +82,7 @@ export class MeshView extends AddressView {
   #alive: readonly HostId[] | undefined;
   #hostIds: readonly HostId[] | undefined;
   #liveHostIds: readonly HostId[] | undefined;
+  #stewardIds: readonly HostId[] | undefined;
   readonly #stewards = new Map<string, HostId | undefined>();
   #hosts: readonly HostView[] | undefined;
   #containers: readonly Container[] | undefined;
@@ -98,6 +99,7 @@ export class MeshView extends AddressView {
 
   /** Stores a host record. `incarnation` is the host's incarnation when it published the record. */
   setRecord(record: HostRecord, incarnation: number): void {
+    if (record.isDiskFailing !== this.#records.get(record.hostId)?.isDiskFailing) this.#forgetStewards();
     this.#records.set(record.hostId, record);
     this.assumeContainers(record.hostId, record.containers);
     this.#statuses.setRecord(record, incarnation);
@@ -123,7 +125,7 @@ export class MeshView extends AddressView {
     if (this.#liveHostIds?.includes(hostId) !== isUp(status)) this.#liveHostIds = undefined;
     if (!this.isWorker(hostId) && this.#alive?.includes(hostId) !== isUp(status)) {
       this.#alive = undefined;
-      this.#stewards.clear();
+      this.#forgetStewards();
     }
     this.#invalidate(hostId);
   }
@@ -188,20 +190,33 @@ export class MeshView extends AddressView {
     return this.#liveness.uplinksOf?.(hostId) ?? [];
   }
 
-  /** Returns the steward of a key, chosen among {@link aliveIds}. On a worker, it is the first uplink. */
+  /** Returns the live members that can be stewards. One that cannot write to its disk would hold up its operations. */
+  stewardIds(): readonly HostId[] {
+    if (this.#stewardIds !== undefined) return this.#stewardIds;
+    const able = this.aliveIds().filter((hostId) => !this.#records.get(hostId)?.isDiskFailing);
+    this.#stewardIds = able.length > 0 ? able : this.aliveIds();
+    return this.#stewardIds;
+  }
+
+  #forgetStewards(): void {
+    this.#stewardIds = undefined;
+    this.#stewards.clear();
+  }
+
+  /** Returns the steward of a key, chosen among {@link stewardIds}. On a worker, it is the first uplink. */
   stewardOf(key: string): HostId | undefined {
     if (this.ownWorkerId !== undefined) return this.uplinksOf(this.ownWorkerId)[0];
     const cached = this.#stewards.get(key);
     if (cached !== undefined) return cached;
     if (this.#stewards.size >= STEWARD_CACHE_MAX) this.#stewards.clear();
-    const steward = stewardOf(key, this.aliveIds());
+    const steward = stewardOf(key, this.stewardIds());
     this.#stewards.set(key, steward);
     return steward;
   }
 
   /** Checks whether a host is a key's steward. In a large mesh, that is much cheaper than finding the steward. */
   isSteward(hostId: HostId, key: string): boolean {
-    return (this.#stewards.has(key) || isStewardOf(key, hostId, this.aliveIds())) && this.stewardOf(key) === hostId;
+    return (this.#stewards.has(key) || isStewardOf(key, hostId, this.stewardIds())) && this.stewardOf(key) === hostId;
   }
 
   /** Checks whether the traffic between two hosts needs a relay, because both are behind NAT and have no direct path. */
@@ -413,7 +428,7 @@ export class MeshView extends AddressView {
       this.#hostIds = undefined;
       this.#liveHostIds = undefined;
       this.#alive = undefined;
-      this.#stewards.clear();
+      this.#forgetStewards();
       this.#views.clear();
       this.#containersByHost.clear();
       this.#hosts = undefined;

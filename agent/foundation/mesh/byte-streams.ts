@@ -17,6 +17,9 @@ const Outcome = Type.Object({ problem: Type.Optional(Problem) });
 const outcomeCodec = gatedCodec(Outcome, 'transfer');
 export const ignore = () => {};
 
+/** The name of the host at the other end of each stream that this host has opened. */
+export const peerNames = new WeakMap<Duplex, string>();
+
 /** Sends bytes to another host, followed by a frame that says whether they are complete. Never rejects. */
 export async function sendBytes(stream: Duplex, bytes: Bytes | readonly Uint8Array[]): Promise<void> {
   const closed = new AbortController();
@@ -55,7 +58,8 @@ export async function* receiveBytes(stream: Duplex): AsyncGenerator<Uint8Array> 
   } catch (error) {
     if (error instanceof ShoalError) throw error;
   }
-  throw new ShoalError('host-unreachable', msg('mesh.broken-off'));
+  const host = peerNames.get(stream);
+  throw new ShoalError('host-unreachable', host ? msg('mesh.broken-off-with', { host }) : msg('mesh.broken-off'));
 }
 
 /** Sends `input` on a stream while it reads the response, and then closes the stream. */

@@ -6,6 +6,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
 import { validatorOf } from '../lib/validator-of.ts';
+import { peerNames } from './byte-streams.ts';
 import type { BodyCodec } from './codec/body.ts';
 import type { CallDefinition, Method, StreamDefinition } from './define-call.ts';
 import type { CallOptions, Transport } from './transport.ts';
@@ -154,6 +155,7 @@ export class Calls {
     this.#checkTarget(to, definition);
     try {
       const stream = await transport.openStream(to, method, definition.request.encode(request), { timeoutMs, signal });
+      peerNames.set(stream, this.#deps.hostName(to));
       const unwatch = watchHostLoss(to, (error) => stream.destroy(error));
       return stream.once('close', unwatch);
     } catch (error) {

@@ -101,6 +101,8 @@ export class MeshService implements LivenessView {
   #cancelRepublish: (() => void) | undefined;
   #isStopped = false;
   #isLeaving = false;
+  /** What this host's record says about its disk. */
+  #reportsDiskFailing = false;
   #startedAtMs = 0;
   /** When peers had a newer record of this host than the host itself, on the monotonic clock. */
   #aheadAtMs: readonly number[] = [];
@@ -136,6 +138,9 @@ export class MeshService implements LivenessView {
     this.#stopTicks = this.#deps.clock.every(TICK_MS, () => {
       this.#catchUp.onTick();
       this.step({ type: 'tick' });
+      if (this.#reportsDiskFailing === this.isDiskFailing()) return;
+      this.#reportsDiskFailing = !this.#reportsDiskFailing;
+      this.#republish();
     });
   }
 
@@ -262,15 +267,17 @@ export class MeshService implements LivenessView {
     this.#cancelRepublish = undefined;
     const { incarnation, sequence } = this.#version;
     const workers = this.#sessions;
+    const disk = this.#reportsDiskFailing && { isDiskFailing: true };
+    const added = { ...(workers.length > 0 && { workers }), ...disk };
     const payload = new TextEncoder().encode(
-      workers.length === 0 ? json : canonicalJson({ ...JSON.parse(json), workers }),
+      Object.keys(added).length === 0 ? json : canonicalJson({ ...JSON.parse(json), ...added }),
     );
     const signature = await this.#deps.identity.sign(signedBytes({ incarnation, sequence, payload }));
     if (this.#isStopped) return;
     const signed = { hostId: record.hostId, incarnation, sequence, payload, signature };
     const patch = createPatch(signed, this.state.hosts.get(record.hostId)?.signed);
     this.step({ type: 'publish-host', record: signed, patch });
-    this.#listener?.onHostRecord(record, incarnation);
+    this.#listener?.onHostRecord(disk ? { ...record, ...disk } : record, incarnation);
   }
 
   step(event: MeshEvent): void {

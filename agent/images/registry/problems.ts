@@ -18,7 +18,8 @@ export function* findImageProblems({ view }: CheckedState, replications: readonl
     const kind = 'image.store-full';
     const limitBytes = quotaBytes * PINNED_SHARE_MAX;
     const params = { host, used: formatBytes(pinnedBytes), limit: formatBytes(limitBytes) };
-    if (diskFreeBytes === 0) yield { kind, hostId, message: msg('problems.no-image-space', { host }) };
+    const next = { operation: 'getDiskUsage', query: { host } } as const;
+    if (diskFreeBytes === 0) yield { kind, hostId, next, message: msg('problems.no-image-space', { host }) };
     else if (pinnedBytes > limitBytes * ALMOST_FULL)
       yield { kind, hostId, message: msg('problems.image-store-full', params) };
   }

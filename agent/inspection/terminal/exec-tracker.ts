@@ -35,9 +35,9 @@ export class ExecTracker {
     });
   }
 
-  /** Stores the id of a process that is about to start. @throws ShoalError not-stored */
+  /** Stores the id of a process that is about to start. A failed write is ignored, because users need a shell to free a full disk. */
   async track(execId: string): Promise<void> {
-    await this.#deps.store.write([{ type: 'put', key: PREFIX + execId, value: new Uint8Array(0) }]);
+    await this.#deps.store.write([{ type: 'put', key: PREFIX + execId, value: new Uint8Array(0) }]).catch(() => {});
   }
 
   /** Deletes the id of a process that has ended. A failed write is ignored, because the next start cleans it up. */

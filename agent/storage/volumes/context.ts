@@ -52,9 +52,13 @@ export function createContext(deps: VolumesModuleDeps, stopped: AbortSignal) {
     performsFor: (hostId: HostId | undefined) =>
       abilities.canRunDataTasks && hostId !== undefined && performerOf(hostId) === own,
     /** They affect all keys whenever a worker may have got another performer. */
-    performerWatches: [watch(hostChanges.liveness, ifWorkers), watch(hostChanges.members, ifWorkers)],
+    performerWatches: [
+      watch(hostChanges.liveness, ifWorkers),
+      watch(hostChanges.members, ifWorkers),
+      watch(hostChanges.status, ifWorkers),
+    ],
     /** Stores what this host decides about its own copies. That must also work while it is cut off. */
-    write: async (writes: readonly Write[]): Promise<void> => catalog.commit(catalog.draft(writes)),
+    write: async (writes: readonly Write[]): Promise<void> => deps.steward.writeOwn(writes),
     /** Lists the moves that a drain has started, oldest first. */
     movesOfDrain: (id: string) => byDrain.get(id).flatMap(({ value }) => (volumeMove.is(value) ? value : [])),
     stateOf(hostId: HostId): HostState {

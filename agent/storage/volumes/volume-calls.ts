@@ -43,7 +43,7 @@ export function serveWithRecords<Request extends Type.TSchema, Response extends 
   handle: (request: Type.Static<Request>, from: HostId) => Promise<Type.Static<Response>>,
   timeoutMs = CALL_MS,
 ) {
-  const { catalog, calls, hostId } = context;
+  const { steward, calls, hostId } = context;
   const call = defineCall(method, {
     request: envelopeOf(schemas.request),
     response: envelopeOf(schemas.response),
@@ -55,7 +55,7 @@ export function serveWithRecords<Request extends Type.TSchema, Response extends 
     body,
   });
   calls.serve(call, async ({ subject, known, body }, { from }) => {
-    await catalog.commit(known);
+    await steward.merge(known);
     return wrap(subject, await handle(body as Type.Static<Request>, from));
   });
   return async (
@@ -66,7 +66,7 @@ export function serveWithRecords<Request extends Type.TSchema, Response extends 
   ): Promise<Type.Static<Response>> => {
     if (to === hostId) return handle(request, hostId);
     const { known, body } = await calls.call(to, call, wrap(subject, request), { signal });
-    await catalog.commit(known);
+    await steward.merge(known);
     return body as Type.Static<Response>;
   };
 }

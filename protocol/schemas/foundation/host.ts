@@ -237,6 +237,8 @@ export const HostRecord = Type.Object(
     proxy: Type.Optional(ProxyReport),
     /** Present from the moment that the machine begins to shut down. */
     isShuttingDown: Type.Optional(Type.Boolean()),
+    /** Present while a member cannot store the catalog, as on a full disk. Other members are then the stewards of its keys. */
+    isDiskFailing: Type.Optional(Type.Boolean()),
     network: Type.Optional(NetworkReport),
     paths: Type.Optional(PathReport),
     /** The hosts whose agent is down, and that respond to this member through the tunnel. Only witnesses report them. */

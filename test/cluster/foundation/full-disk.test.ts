@@ -85,6 +85,12 @@ it('recovers from a disk that filled up completely while the agent was down', as
   await inside('calm', 'true');
 });
 
+it('opens a shell on a disk that a volume has filled completely', async () => {
+  await expect(inside('calm', 'cat /dev/zero >/data/f; sync; cat /dev/zero >>/data/f')).rejects.toThrow('No space');
+  await exec('shoal', 'exec', 'shop/calm', '--', 'rm', '/data/f');
+  await inside('calm', 'echo free >/data/f');
+});
+
 it("removes the writer of a volume that fills the disk beyond its team's quota, and keeps the data", async () => {
   await exec('sh', '-ec', 'shoal team set shop; shoal stack transfer shop shop --approve image=shoal-test --yes');
   await exec('shoal', 'team', 'set', 'shop', '--volume-storage', '10m');

@@ -87,7 +87,9 @@ it('runs once across a restart of the agent, and not for a rollback', async () =
   const waiting =
     'DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM log WHERE version = 0) LOOP PERFORM pg_sleep(0.2); END LOOP; END $$';
   const [id = ''] = /op_\w+/.exec((await up(3, waiting, '--detach')).output) ?? [];
-  await waitFor('the migration', async () => (await shoal('job', 'ls', 'shop')).includes('running'));
+  await waitFor('the migration', async () =>
+    (await sql('SELECT wait_event FROM pg_stat_activity')).includes('PgSleep'),
+  );
   await cluster.host(1).stop('agent', 'KILL');
   await cluster.host(1).start('agent');
   await waitFor('the agent', () => sql('SELECT 1'));

@@ -33,8 +33,11 @@ const schedules: Omit<Kind<Settings>, 'noun' | 'path' | 'schema' | 'read'> = {
     const isKeepSame = isSameSetting({ ...before.keep, ...values.keep }, before.keep);
     return { changed: Object.keys(change).filter((name) => name !== 'keep' || !isKeepSame) };
   },
-  lossOf: async ({ names: [stack], after }, { api }) =>
-    after ? retentionLoss((await fetchSchedule(api, stack)).keep, after.keep ?? {}) : RESET_LOSS,
+  async lossOf({ names: [stack], after }, { api }) {
+    const { keep, chosen } = await fetchSchedule(api, stack);
+    if (after) return retentionLoss(keep, after.keep ?? {});
+    return chosen.includes('keep') ? RESET_LOSS : undefined;
+  },
   put: ({ names: [stack], change, values: { isEnabled = true } }, { api }) =>
     api.call('setBackupSchedule', { body: { stack, isEnabled, ...change } }),
   async remove({ names: [stack] }, { api }) {

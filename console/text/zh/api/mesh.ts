@@ -21,6 +21,7 @@ export const mesh: Record<keyof typeof english, string> = {
   'mesh.host-timed-out': '{host} 在{activity}时超过 {seconds} 秒没有响应。请用 `shoal doctor` 检查该主机，然后重试。',
   'mesh.connection-closed': '连接在收到响应之前已断开。',
   'mesh.too-many-calls': '来自同一主机的并发请求过多。请稍后重试。',
+  'mesh.broken-off-with': '来自 {host} 的传输已中断。请用 `shoal host show {host}` 检查。',
   'mesh.broken-off': '两台主机之间的传输已中断。',
   'mesh.too-many-streams': '来自同一主机的并发数据流过多。请稍后重试。',
   'mesh.host-failed': '{host} 在{activity}时失败：{reason}',

@@ -2,6 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, onEngines, onMesh, replicasOn } from '../../framework/agent-scenario.ts';
+import { stackOn } from '../../stacks/deploys/stack-scenario.ts';
+import { data, onData, onlyReplica, otherThan } from '../../storage/volumes/scenario.ts';
 
 const three = { hosts: 3, seed: 1 };
 /** Returns a name whose record has the given host as its steward. */
@@ -69,6 +71,18 @@ describe('a host whose disk is full', () => {
     });
   });
 
+  it('gives up its keys until it has space again, so that the deploy of a stack does not wait for it', async () => {
+    await onMesh(three, async (mesh) => {
+      const stack = nameFor(mesh, 'stacks', 3);
+      mesh.host(3).disk.isFull = true;
+      await stackOn(mesh, stack).up({ web: '' });
+      const stewardOf = (via: number) => mesh.host(via).services.view.stewardOf(`stacks/${stack}`);
+      expect(new Set([1, 2, 3].map(stewardOf)).size).toBe(1);
+      mesh.host(3).disk.isFull = false;
+      await mesh.until('its keys are back', () => stewardOf(1) === mesh.host(3).id, 10_000);
+    });
+  });
+
   it('fails a change when no second disk can store it', async () => {
     await onMesh({ hosts: 2, seed: 1 }, async (mesh) => {
       mesh.host(2).disk.isFull = true;
@@ -77,3 +91,13 @@ describe('a host whose disk is full', () => {
     });
   });
 });
+
+it('moves a volume away from a host whose disk is full', () =>
+  onMesh(three, async (mesh) => {
+    await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
+    const { host } = onlyReplica(mesh);
+    const other = otherThan(mesh, host);
+    host.disk.isFull = true;
+    await deployed(mesh, other.number, { kind: 'volume.move', ...onData, toHostId: other.id });
+    expect(onlyReplica(mesh).host.name).toBe(other.name);
+  }));

@@ -25,7 +25,7 @@ function stewardOn({ catalog, clock }: CatalogMember): Steward {
     catalog,
     clock,
     isReady: () => true,
-    replicator: { commit: (all) => catalog.commit(all) },
+    replicator: { commit: (all) => catalog.commit(all), commitLocally: (all) => catalog.commit(all) },
   });
 }
 

@@ -35,6 +35,7 @@ function world() {
     clock: member.clock,
     isReady: () => state.isReady,
     replicator: {
+      commitLocally: (records) => member.catalog.commit(records),
       commit: async (records, options = {}) => {
         await state.waitFor;
         commits.push({ keys: records.map(({ key }) => key), options });

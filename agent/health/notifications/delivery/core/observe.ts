@@ -8,6 +8,8 @@ import { isFailure, isVisible, partsOfApp, type Situation } from './situation.ts
 const GRACE_MS = 30_000;
 /** Hosts raise these only after that time. */
 const CONFIRMED_KINDS = ['disk.full', 'route.errors'];
+/** These are known before their usual cause, a full disk, has been confirmed. They wait longer, so that its message covers them. */
+const EARLY_KINDS = ['image.store-full'];
 /** A condition must be absent this long to end, so that a crash loop is one alert. */
 const RECOVERY_MS = 120_000;
 /** The same for a condition that flaps: it has ended twice, each time less than `PAST_MS` before it began again. */
@@ -71,9 +73,10 @@ const withCause = (alert: TrackedAlert, hostId: string | undefined): TrackedAler
   hostId === undefined || alert.state === 'sent' ? alert : { ...alert, incident: { ...alert.incident, hostId } };
 
 function outlastsGrace(alert: TrackedAlert, isPresent: boolean, { nowMs, lastLookMs, ageMs }: Situation): boolean {
-  if (isPresent) return ageMs(alert.sinceMs) >= GRACE_MS;
+  const graceMs = EARLY_KINDS.includes(alert.incident.kind) ? 3 * GRACE_MS : GRACE_MS;
+  if (isPresent) return ageMs(alert.sinceMs) >= graceMs;
   // A condition that has ended while no sender was looking counts as having lasted, so that a power cut cannot hide it.
-  return alert.endedMs === undefined && ageMs(alert.sinceMs) - (nowMs - lastLookMs) >= GRACE_MS;
+  return alert.endedMs === undefined && ageMs(alert.sinceMs) - (nowMs - lastLookMs) >= graceMs;
 }
 
 function updated(alert: TrackedAlert, isPresent: boolean, situation: Situation): TrackedAlert {
