@@ -23,6 +23,8 @@ const REST_MS = 2_000;
 const REPLACE_AFTER_MS = 60_000;
 /** How long other hosts are preferred to one on which updates have failed. */
 const AVOID_MS = 10 * 60_000;
+/** If no host can take a standby, this many of them say why. */
+const REASONS_MAX = 3;
 const FAILED_ATTEMPTS_MAX = 3;
 
 /** What this host remembers about the updates of one set. Times are monotonic. */
@@ -169,7 +171,11 @@ export class StandbySender {
     }
     const unfit = existing && reasons.get(existing);
     if (existing && unfit && stateOf(existing) !== 'down') return { hostId: existing, unfit };
-    throw new ShoalError('unplaceable', unfit ?? [...reasons.values()][0] ?? msg('standbys.no-host'));
+    const sentences = [...reasons.values()].slice(0, REASONS_MAX);
+    throw new ShoalError(
+      'unplaceable',
+      sentences[0] ? msg('common.sentences', { sentences }) : msg('standbys.no-host'),
+    );
   }
 
   /** Prefers hosts on which updates work, then members, then another zone, then hosts without a sibling's volume, then the standby's host. */

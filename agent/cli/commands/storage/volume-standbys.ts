@@ -71,7 +71,7 @@ async function failOver(session: Session, flags: ConfirmFlags & DetachFlag, args
     const names = standby.volumes.map((name) => `${params.stack}/${name}`).join(', ');
     const taken = `${standby.takenAt} (${formatAge(standby.takenAt, Date.now())} ago)`;
     const kept = status === 'missing' ? '' : `, which stay in the old copy on ${hostName}`;
-    const consequence = `This starts the apps of ${names} on the standby on ${standby.hostName}. They lose the writes after ${taken}${kept}.${stillRespondsWarning(volume)}`;
+    const consequence = `This moves the apps of ${names} to the standby on ${standby.hostName}. They lose the writes after ${taken}${kept}.${stillRespondsWarning(volume)}`;
     if (status === 'ready' && flags.yes !== true && flags.confirm === undefined)
       throw usageError(
         `${text} is available on ${hostName}, so a failover would lose data needlessly`,

@@ -28,7 +28,11 @@ export function deadlineMsOfSteps({ steps, createdAt, updatedAt = createdAt }: S
 /** Returns what an operation waits for that has no waiting step, unless it has made progress lately. */
 export function stallOf(operation: Operation, stewardName: string, nowMs: number): Operation['waiting'] {
   const step = operation.steps.findLast(isActive);
-  const since = operation.updatedAt ?? step?.since ?? operation.createdAt;
+  const lastChangeAt = operation.steps
+    .flatMap(({ since }) => since ?? [])
+    .sort()
+    .at(-1);
+  const since = operation.updatedAt ?? step?.since ?? lastChangeAt ?? operation.createdAt;
   if (nowMs - Date.parse(since) < STALLED_MS) return undefined;
   const subject = step ? subjectOf(step) : msg('operations.waiting-for-steward', { host: stewardName });
   return { ...toDetail(subject, 1_024), since };

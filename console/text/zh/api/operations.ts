@@ -7,7 +7,7 @@ export const operations: Record<keyof typeof english, string> = {
   'operations.containers-silent': '{names} 所在的主机没有响应。',
   'operations.waiting-for-release-command': '正在等待发布命令结束',
   'operations.waiting-for-run': '正在等待 {app} 的运行结束',
-  'operations.waiting-for-steward': '正在等待其管理成员 {host} 继续',
+  'operations.waiting-for-steward': '正在等待 {host} 执行下一步',
   'operations.waiting-for-auction': '正在等待主机在竞价中接受 {step}',
   'operations.waiting-for-step-on': '正在等待 {host} 上的“{step}”',
   'operations.waiting-for-step': '正在等待“{step}”',
