@@ -1,6 +1,7 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
-import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import type { App, HostLossPolicy } from '../../../protocol/schemas/workloads/app.ts';
 import type { Attempt, Run } from '../../../protocol/schemas/workloads/run.ts';
+import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import {
   canReplace,
   DEFAULT_HOST_LOSS,
@@ -10,15 +11,19 @@ import {
 } from '../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
+import { OUTAGE_MS } from '../../foundation/operations/core/steps.ts';
 import type { StepContext } from '../../workloads/apps/controller/define-per-app.ts';
+import { versionRecords } from '../../workloads/apps/records.ts';
 import { RESERVATION_MS } from '../../workloads/placement/core/ledger.ts';
 import { hasEnded, type Observed } from './core/attempts.ts';
+import { retriesOf } from './core/run-progress.ts';
 
 /** A host accepts an award only while its reservation lasts. The rest is time for its record to arrive. */
 const UNREPORTED_MS = RESERVATION_MS + 5_000;
 
 export interface AttemptObserverDeps extends StepContext {
   readonly view: Pick<MeshView, 'isHost' | 'effectiveStatusOf' | 'recordOf' | 'conditions'>;
+  readonly catalog: Catalog;
   readonly clock: Clock;
 }
 
@@ -40,9 +45,9 @@ export class AttemptObserver {
     watchAllHosts();
     const status = view.effectiveStatusOf(hostId);
     if (!isReachable(status)) {
-      requeueAfter(graceLeftMs(status.hostLostMs, app.onHostLoss));
-      const isLost =
-        run.cancelRequested === true || canReplace(status, app.onHostLoss ?? DEFAULT_HOST_LOSS, view.conditions());
+      const policy = this.#hostLossPolicyOf(app, run);
+      requeueAfter(graceLeftMs(status.hostLostMs, policy));
+      const isLost = run.cancelRequested === true || canReplace(status, policy, view.conditions());
       return { kind: isLost ? 'host-lost' : 'uncertain' };
     }
     if (container !== undefined) {
@@ -55,6 +60,14 @@ export class AttemptObserver {
     const leftMs = goneAtMs - clock.monotonicMs();
     if (leftMs > 0) requeueAfter(leftMs);
     return { kind: leftMs > 0 ? 'uncertain' : 'gone' };
+  }
+
+  /** The last attempt of a job outlasts a short outage, because nothing replaces it, and a deploy may be waiting for its result. */
+  #hostLossPolicyOf(app: App, run: Run): HostLossPolicy {
+    const policy = app.onHostLoss ?? DEFAULT_HOST_LOSS;
+    const spec = this.#deps.catalog.get(versionRecords.key(run.stack, run.app, run.version))?.value.spec;
+    const isLast = app.mode === 'job' && run.attempts.length > retriesOf(spec ?? {});
+    return isLast ? { ...policy, afterMs: Math.max(policy.afterMs, OUTAGE_MS) } : policy;
   }
 
   /** Forgets all containers but those of these runs. */

@@ -35,7 +35,7 @@ export const runsOn = (mesh: MemoryMesh, via: number): readonly Run[] => mesh.ho
 export async function reached(mesh: MemoryMesh, via: number, state?: Run['state']): Promise<Run> {
   const latest = () => runsOn(mesh, via).at(-1);
   const isThere = (run = latest()) => run !== undefined && (state === undefined ? !isActive(run) : run.state === state);
-  await mesh.until(`a run that is ${state ?? 'finished'}`, () => isThere(), 90_000);
+  await mesh.until(`a run that is ${state ?? 'finished'}`, () => isThere(), 120_000);
   const run = latest();
   if (run === undefined) throw new Error('the run is gone');
   return run;

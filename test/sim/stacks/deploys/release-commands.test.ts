@@ -274,6 +274,26 @@ it.for(faults)('runs once if the steward of $key dies when it is $moment (seed $
   ),
 );
 
+it.for([1, 2, 3])('outlasts 60 s in which its host is cut off (seed %i)', (seed) =>
+  scenario(
+    async (stack) => {
+      const { mesh, running } = stack;
+      const id = await stack.start(shop(1, 'sleep 20', { depends_on: [] }));
+      await mesh.until('it runs', () => stack.runs()[0] === 'running');
+      const { host } = running('web-release-command') ?? expect.unreachable();
+      mesh.partition(
+        [host],
+        [1, 2, 3].filter((number) => number !== host),
+      );
+      await mesh.advance(60_000);
+      mesh.heal();
+      expect(await mesh.finished((host % 3) + 1, id, 240_000)).toMatchObject({ state: 'succeeded' });
+      expect(stack.runs()).toEqual(['succeeded']);
+    },
+    { hosts: 3, seed },
+  ),
+);
+
 it('is not started again if its host dies', () =>
   scenario(
     async (stack) => {
