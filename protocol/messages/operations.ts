@@ -7,6 +7,7 @@ export const operations = {
   'operations.waiting-for-release-command': 'waiting for the release command to end',
   'operations.waiting-for-run': 'waiting for the run of {app} to end',
   'operations.waiting-for-steward': 'waiting for {host} to take the next step',
+  'operations.waiting-after-refusals': 'waiting for a host that can take a replica ({reasons*; })',
   'operations.waiting-for-auction': 'waiting for a host to take {step} in an auction',
   'operations.waiting-for-step-on': 'waiting for "{step}" on {host}',
   'operations.waiting-for-step': 'waiting for "{step}"',

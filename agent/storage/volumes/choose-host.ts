@@ -5,6 +5,7 @@ import { ownerOf } from '../../foundation/access/core/access.ts';
 import { readCluster } from '../../foundation/hosts/core/clusters.ts';
 import { mayUseHost } from '../../foundation/hosts/core/hosts.ts';
 import type { HostView } from '../../foundation/hosts/mesh-view.ts';
+import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
 import type { VolumesContext } from './context.ts';
 import { currentCopy } from './core/copies.ts';
 import { whyStranded } from './core/locations.ts';
@@ -51,7 +52,12 @@ async function whyUnfit(
       return refusal?.rule !== 'no-answer' && refusal?.rule !== 'engine-unreachable';
     };
     if (!(await waitUntil(hasResponded, waitMs, signal)) && canBeSlow) return undefined;
-    if (reason !== undefined) return msg('volumes.unfit', { app: `${stack}/${app.name}`, host, reason });
+    if (reason === undefined) continue;
+    const unfit = msg('volumes.unfit', { app: `${stack}/${app.name}`, host, reason });
+    // No list shows that app, so the message says where it is.
+    return isInBin(records, stack)
+      ? msg('common.lines', { lines: [unfit, msg('stopped-stacks.in-bin', { stack })] })
+      : unfit;
   }
   return undefined;
 }

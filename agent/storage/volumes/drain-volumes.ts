@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { isMoveOperation, type MoveOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
@@ -7,6 +8,7 @@ import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { hostIntentRecords } from '../../foundation/hosts/records.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import { OUTAGE_MS } from '../../foundation/operations/core/steps.ts';
 import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
 import { firstFit, rankHosts } from './choose-host.ts';
 import type { VolumesContext } from './context.ts';
@@ -57,6 +59,12 @@ export function drainPlanOf(context: VolumesContext, drain: MoveOperationRecord)
   return planDrain(context.records, drain, context.movesOfDrain(drain.id), hasTarget, primaries);
 }
 
+/** Checks whether a host has been unreachable for so short a time that a drain waits for it. */
+function isBrieflyAway({ view }: VolumesContext, hostId: HostId): boolean {
+  const { hostStatus, hostLostMs } = view.effectiveStatusOf(hostId);
+  return !isAlive(hostStatus) && hostLostMs < OUTAGE_MS;
+}
+
 async function startNextMove(context: VolumesContext, drain: MoveOperationRecord, signal: AbortSignal): Promise<void> {
   const { runner, clock } = context;
   const { next } = drainPlanOf(context, drain);
@@ -65,8 +73,10 @@ async function startNextMove(context: VolumesContext, drain: MoveOperationRecord
   const failuresOn = (target: string) => next.attempts.filter(({ input }) => input.toHostId === target).length;
   const others = targetsOf(context, next.copy);
   const candidates = others.toSorted((a, b) => failuresOn(a) - failuresOn(b));
+  const fit = await firstFit(context, stack, volume, candidates, signal);
+  if (fit === undefined && others.some((hostId) => isBrieflyAway(context, hostId))) return;
   // If no host fits, the move to the best one fails before it copies anything, and its problem says why.
-  const toHostId = (await firstFit(context, stack, volume, candidates, signal)) ?? others[0];
+  const toHostId = fit ?? others[0];
   if (toHostId === undefined) return;
   await runner.submit(
     { kind: 'volume.move', stack, volume, toHostId, drainId: drain.id },

@@ -175,6 +175,7 @@ const dataRows: Rows = {
       [`${stack} volume ${volume} setting automatic-failover`]: body?.autoFailover || undefined,
     },
   }),
+  moveVolume: ({ params: { stack, volume } }) => ({ may: [`${stack} volume ${volume} copy`] }),
   deleteOldCopy: ({ params: { stack, volume, copy } }) => ({
     sets: { [`${stack} volume ${volume} old-copy ${copy}`]: undefined },
   }),

@@ -109,7 +109,7 @@ function compareNames(
 
 /** Exactly the volumes that a restore lists get another copy. */
 function compareVolumes({ subject: stack, before, after, run }: Period, { volumes = [] }: Plan, report: Report): void {
-  // After a fault, a failover can have replaced a copy. So can a move, which changes no fact of its own.
+  // After a fault, a failover can have replaced a copy.
   if (!run.mesh.wasHealthy(before.atMs, after.atMs)) return;
   for (const key of keysOf(before.facts, `${stack} volume * copy`)) {
     const name = key.split(' ')[2];

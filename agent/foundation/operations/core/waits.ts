@@ -13,6 +13,7 @@ import { isActive, TIMEOUT_MS } from './steps.ts';
 
 /** Work that has shown no progress for this long counts as a wait. */
 const STALLED_MS = 30_000;
+const REFUSALS_SHOWN_MAX = 3;
 
 /** Returns when the first active step of a sequential operation runs out of time, in milliseconds since the epoch. */
 export function deadlineMsOfSteps({ steps, createdAt, updatedAt = createdAt }: SequentialRecord): number {
@@ -32,10 +33,24 @@ export function stallOf(operation: Operation, stewardName: string, nowMs: number
     .flatMap(({ since }) => since ?? [])
     .sort()
     .at(-1);
-  const since = operation.updatedAt ?? step?.since ?? lastChangeAt ?? operation.createdAt;
+  const since = operation.updatedAt ?? (step ? step.since : lastChangeAt) ?? operation.createdAt;
   if (nowMs - Date.parse(since) < STALLED_MS) return undefined;
-  const subject = step ? subjectOf(step) : msg('operations.waiting-for-steward', { host: stewardName });
+  const usual = step ? subjectOf(step) : msg('operations.waiting-for-steward', { host: stewardName });
+  const isPlacing = step === undefined || step.phase === 'auction';
+  const subject = (isPlacing && refusalsOf(operation)) || usual;
   return { ...toDetail(subject, 1_024), since };
+}
+
+/** Says why hosts have refused, if the last auction could not place all replicas. */
+function refusalsOf(operation: Operation): Message | undefined {
+  const last = 'decisions' in operation ? operation.decisions.at(-1) : undefined;
+  if (last === undefined || last.placed.length >= last.wanted || last.refusals.length === 0) return undefined;
+  // A host that a constraint excludes is rarely the cause.
+  const reasons = last.refusals
+    .toSorted((a, b) => Number(a.rule === 'constraint') - Number(b.rule === 'constraint'))
+    .slice(0, REFUSALS_SHOWN_MAX)
+    .map((refusal) => msg('common.labelled', { label: refusal.hostName, text: fromDetail(refusal) }));
+  return msg('operations.waiting-after-refusals', { reasons });
 }
 
 function subjectOf({ title, phase, hostName, toHostName }: Step): Message {

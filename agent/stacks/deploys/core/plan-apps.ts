@@ -184,21 +184,19 @@ export type Recreation = Deploy & Required<Pick<Deploy, 'spec'>>;
 
 /** Returns a deploy as the app of a document. */
 export function asPinnedApp(deploy: Recreation): PinnedApp {
-  const {
-    app: name,
-    spec,
-    cluster,
-    mode,
-    replicas,
-    schedule,
-    timeZone,
-    resolvedImage,
-    platforms,
-    extraImages,
-  } = deploy;
-  const images = withoutUndefined({ resolvedImage, platforms, extraImages });
+  const { app: name, spec, cluster, mode, replicas, schedule, timeZone } = deploy;
+  const images = imagesOf(deploy);
   return { name, spec, cluster, images, ...withoutUndefined({ mode, replicas, schedule, timeZone }) };
 }
+
+/** Returns the digests and platforms of all containers. Without its platforms, a sidecar could be placed on another CPU. */
+const imagesOf = ({
+  resolvedImage,
+  platforms,
+  extraImages,
+  extraPlatforms,
+}: PinnedApp['images']): PinnedApp['images'] =>
+  withoutUndefined({ resolvedImage, platforms, extraImages, extraPlatforms });
 
 /** Returns the commands that bring back an app after it was deleted. A job is not brought back, because that would run it again. */
 export function recreation(view: CatalogView, stack: string, name: string, readFile: FileReader): Recreation[] {
@@ -211,15 +209,8 @@ export function recreation(view: CatalogView, stack: string, name: string, readF
   return app.deployments.flatMap((deployment) => {
     const version = readVersion(view, app, deployment.version);
     if (version === undefined) return [];
-    const { resolvedImage, extraImages, platforms } = version;
     const spec = { ...withContents(version.spec), ...mapExtras(version.spec, withContents) };
-    return {
-      ...settingsOf(app, deployment),
-      spec,
-      ...(resolvedImage && { resolvedImage }),
-      ...(extraImages && { extraImages }),
-      ...(platforms && { platforms }),
-    };
+    return { ...settingsOf(app, deployment), spec, ...imagesOf(version) };
   });
 }
 

@@ -8,6 +8,7 @@ export const operations: Record<keyof typeof english, string> = {
   'operations.waiting-for-release-command': '正在等待发布命令结束',
   'operations.waiting-for-run': '正在等待 {app} 的运行结束',
   'operations.waiting-for-steward': '正在等待 {host} 执行下一步',
+  'operations.waiting-after-refusals': '正在等待能够接受副本的主机（{reasons*；}）',
   'operations.waiting-for-auction': '正在等待主机在竞价中接受 {step}',
   'operations.waiting-for-step-on': '正在等待 {host} 上的“{step}”',
   'operations.waiting-for-step': '正在等待“{step}”',

@@ -90,6 +90,29 @@ it.each(sides.flatMap((side) => ['requested', 'switched'].map((stage) => [side, 
     }),
 );
 
+it('a drain waits 60 s for the only host on which its app may run', () =>
+  onMesh(three, async (mesh) => {
+    const { source, steward, target } = await database(mesh);
+    await mesh.run(1, { kind: 'host.set', hostId: steward.id, cordoned: true });
+    cutOff(mesh, target);
+    const drain = { kind: 'host.drain', hostId: source.id, moveVolumes: true, deadlineMs: 600_000 } as const;
+    const id = await begin(mesh, source.number, { ...drain, moves: [] });
+    await cutOffBriefly(mesh, target);
+    await expectSuccess(mesh, id);
+  }));
+
+it('a rollout that waits for a host says why the others have refused', () =>
+  onMesh(three, async (mesh) => {
+    await deployed(mesh, 1, deployOf('web', 1));
+    const source = mesh.host(mesh.stewardOf('apps/team/web'));
+    for (const { machine } of mesh.hosts) machine.diskFreeBytes = 1_000;
+    await mesh.advance(60_000);
+    cutOff(mesh, otherThan(mesh, source));
+    const id = await begin(mesh, source.number, deployOf('web', 1, { image: 'other:2' }));
+    await mesh.advance(40_000);
+    expect(source.platform.operation(id)?.waiting?.detail).toMatch(/h\d: Docker's disk/);
+  }));
+
 it.each(['host', 'steward'].flatMap((side) => [0, 300].map((afterMs) => [side, afterMs] as const)))(
   'a deploy succeeds if its %s is cut off for 60 s after %i ms',
   (side, afterMs) =>
