@@ -6,6 +6,8 @@ export const volumeFiles = {
   'volume-files.too-large':
     'The volume needs {size}, but the target disk has only {free} free. Free up space or choose another host.',
   'volume-files.disk-full': 'The disk became full while the volume was copied. Free up space or choose another host.',
+  'volume-files.no-room-to-start':
+    'The disk is completely full, and even a copy to another host needs about 25 MiB on it. Delete or shrink a file, for example with shoal exec, or enlarge the disk. Then try again.',
   'volume-files.copy-too-large':
     'A temporary copy of the volume needs {size}. The disk has {free} free, of which {reserve} is reserved for the apps. Free up space on its host.',
   'volume-files.copy-no-space':

@@ -7,6 +7,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { SeedEntry } from '../../../../protocol/schemas/storage/seed.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import type { DockerEngine } from '../../../foundation/docker/dockerode/docker-engine.ts';
+import { isDiskFull } from '../../../foundation/docker/dockerode/errors.ts';
 import { linkNameOf } from '../../../foundation/docker/dockerode/subpaths.ts';
 import { undefinedIfMissing } from '../../../foundation/lib/local-files.ts';
 import { measureDirectory } from '../../../foundation/lib/measure-directory.ts';
@@ -292,5 +293,6 @@ const translating = <T>(signal: AbortSignal, work: () => Promise<T>): Promise<T>
 function translate(cause: unknown, signal: AbortSignal): ShoalError {
   if (signal.aborted) return new ShoalError('interrupted', msg('volume-files.cancelled'));
   if (cause instanceof ShoalError && (isTemporary(cause) || PORT_ERRORS.includes(cause.code))) return cause;
+  if (isDiskFull(String(cause))) return new ShoalError('disk-full', msg('volume-files.no-room-to-start'), { cause });
   return new ShoalError('not-ready', msg('volume-files.failed', { reason: messageOfError(cause) }), { cause });
 }
