@@ -66,7 +66,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/ports core/rebalance core/recent-failures core/requirement core/resolved-spec core/share-limits
     core/preemption core/shortfall core/types core/victims`,
   'workloads/runtime': `core/disk-pressure container-network container-secrets container-volumes create-confined host-calls image-fetcher labels machine options
-    pause-image prober require-container core/changed-files core/container core/describe-listening
+    pause-image prober require-container core/changed-files core/container core/describe-listening core/known-fix
     container-logs core/granted-files
     engine-cleaner core/engine-garbage disk-guard/measure-files core/engine-name core/hostname core/image-digests core/roles core/startup`,
   'workloads/secrets': 'restart-apps core/secrets core/usage',

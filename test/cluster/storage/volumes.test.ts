@@ -129,7 +129,7 @@ describe('PostgreSQL under a stream of inserts', { tags: 'long' }, () => {
     await shoal('host uncordon h2');
   });
 
-  it('restarts on the source with every committed row if the source agent is killed during a move', async () => {
+  it('moves with every committed row if the source agent is killed during the move', async () => {
     // PostgreSQL cannot finish its shutdown without the checkpointer, so the move waits after its first copy.
     const db = await containerOf('db');
     const checkpointer = await sql("select pid from pg_stat_activity where backend_type = 'checkpointer'");
@@ -140,19 +140,19 @@ describe('PostgreSQL under a stream of inserts', { tags: 'long' }, () => {
     await cluster.host(3).kill('agent');
     await runIn(cluster, db, 'kill', '-CONT', checkpointer);
     await cluster.host(3).start('agent');
-    expect((await tryShoal(`op watch ${id}`)).err).toContain('from h3 to h2 failed');
-    await expectAllRowsOn('h3');
+    expect((await tryShoal(`op watch ${id}`)).err).toContain('from h3 to h2: done');
+    await expectAllRowsOn('h2');
   });
 
   it('waits while its host is lost, and is restored from a backup on another host', async () => {
     const ids = await committed();
     await shoal('backup create shop --only pg --stop');
-    await cluster.script('off', 'h3');
+    await cluster.script('off', 'h2');
     const isExplained = async () => /shop\/pg.*unreachable.*shoal restore/.test((await shoal('ps')).err);
     await waitFor('the reason why the database waits', isExplained, 60_000);
-    await shoal('restore shop --only pg --host h2 --yes');
+    await shoal('restore shop --only pg --host h3 --yes');
     const stored = await waitFor('the restored database', () => sql('select id from rows'), 90_000);
     expect(stored.split('\n')).toEqual(expect.arrayContaining(ids));
-    expect(await volumeOf('pg')).toMatchObject({ hostName: 'h2' });
+    expect(await volumeOf('pg')).toMatchObject({ hostName: 'h3' });
   });
 });
