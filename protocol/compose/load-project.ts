@@ -84,7 +84,7 @@ function load(options: LoadOptions, context: LoadContext): Project | undefined {
     name,
     directory,
     model: toModel(root, context),
-    variable: (...args) => context.lookUp(variables, ...args),
+    variable: (name, at, purpose) => context.lookUp(variables, name, at, { purpose }),
     inactive,
     locate: (path) => nearest(root, path).at,
     isRelativeBind: (service, target) =>

@@ -33,6 +33,8 @@ export interface LoadOptions {
   readonly stackVariables?: ReadonlyMap<string, string>;
   /** The values of variables that nothing else sets. */
   readonly keptVariables?: ReadonlyMap<string, string>;
+  /** The values of the entries that an env file lists without one, and that nothing else sets. */
+  readonly keptEntries?: ReadonlyMap<string, string>;
   /** The variables of linked databases. They get a placeholder, whatever else sets them. */
   readonly linkedVariables?: readonly string[] | undefined;
   readonly profiles?: readonly string[];
@@ -62,13 +64,15 @@ export interface Project {
 }
 
 /** One use of a variable. */
-interface Lookup {
+export interface Lookup {
   readonly name: string;
   readonly value: string | undefined;
   readonly at: SourceLocation | undefined;
   readonly purpose: 'secret' | undefined;
   /** Whether the value comes from `keptVariables`. */
   readonly isKept: boolean;
+  /** What an expression has in place of an unset variable, as it is written. It is undefined for an entry such as `environment: [NAME]`. */
+  readonly fallback: string | undefined;
 }
 
 /** What a load has used, as far as it got. Paths are absolute. */

@@ -55,7 +55,12 @@ export const sources = {
   'sources.replaces-set': 'The environment of this deploy replaces the stored value of {names}.',
   'sources.file-applies': 'The value in an env file replaces the stored value of {names}.',
   'sources.value-kept':
-    'No longer in an env file, so the stored value is kept: {names}; to remove it, run: shoal stack env rm {stack} NAME',
+    'This deploy reads no env file, so the stored value is kept: {names}; to remove it, run: shoal stack env rm {stack} NAME',
+  'sources.deleted-default': '{name} was deleted from its env file, so its default in {place} applies: {value}',
+  'sources.deleted-hidden-default': '{name} was deleted from its env file, so its default in {place} applies.',
+  'sources.deleted-empty': '{name} was deleted from its env file, so it is an empty string in {place}.',
+  'sources.deleted-unset': '{name} was deleted from its env file, so it is not set in {place}.',
+  'sources.deleted-other-file': '{name} was deleted from its env file, so its value in another env file applies.',
   'sources.default-applies':
     'No value is left for {names}, so the default in the Compose file applies, or else an empty string.',
   'sources.unused':

@@ -122,7 +122,7 @@ export const notShared = {
     blobs/blob-calls:LOCATED_MAX blobs/blob-calls:SKIPPED_TRACKERS_MAX registry/image-views:BASE_TAGS_MAX registry/images:DELETED_MANIFESTS_MAX
     registry/copied-paths:COPIES_MAX registry/copied-paths:ENTRIES_MAX
     registry/annotations:ANNOTATIONS_MAX registry/mesh-registry:CONFIG_BYTES_MAX blobs/partial-file:UNSYNCED_BYTES_MAX
-    volumes/related-hosts:CHOICES_MAX deploys/present:HOST_URLS_MAX
+    volumes/related-hosts:CHOICES_MAX deploys/present:HOST_URLS_MAX deploys/variable-risks:DEFAULTS_MAX
     blobs/peer-connections:ADDRESSES_MAX blobs/pieces:PIECES_MAX blobs/pieces:PIECE_BYTES_MAX blobs/replication:SKIPPED_MAX
     blobs/blob-calls:TICKETS_MAX
     registry/run-thread:MISSED_PINGS_MAX blobs/disk-store:REOPEN_BLOBS_MAX blobs/tracker-client:JOINS_MAX ingress/host-queries:BREAKERS_MAX

@@ -33,6 +33,8 @@ export const CLUSTER = 'edge';
 export const SECRET_MARK = 'marked-secret';
 /** Every variable starts with this. Only the stack's team may see it. */
 export const VALUE_MARK = 'marked-value';
+/** The variable that only `.env` sets. */
+export const FILE_VARIABLE = 'FLAG';
 /** An app with a health check refuses requests until its first check has passed. */
 const START_MS = 3_000;
 /** Short, so that a deploy that cannot succeed ends within a run. */

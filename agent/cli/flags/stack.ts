@@ -51,6 +51,7 @@ export interface ApplyFlags extends ConfirmFlags, DetachFlag, VerboseFlag {
 }
 
 export interface StackDeployFlags extends ComposeFlags, SettingsFlags, ApplyFlags {
+  readonly addPostgres?: boolean;
   readonly localBuild?: boolean;
   readonly buildMemory?: string;
   readonly registry?: string;
@@ -113,6 +114,11 @@ export async function readVariables(session: Session, paths: readonly string[] =
   return texts.length === 0 ? {} : { setFromText: texts.join('\n') };
 }
 
+/** Reads the `--env-file` of a deploy that sends no files. It replaces that of the last deploy, so an entry that is gone is deleted. */
+export async function readEnvFile(session: Session, paths: readonly string[] | undefined): Promise<StackSettings> {
+  return paths?.length ? { ...(await readVariables(session, paths)), isEnvFile: true } : {};
+}
+
 export const healthyDeadlineOption = () =>
   option(
     '--healthy-deadline <duration>',
@@ -143,6 +149,7 @@ export const withStackDeployFlags = (command: Command): Command =>
     withChangeFlags(withSettingsFlags(withComposeFlags(command))),
     'Show the plan without deploying; images from local files are still built and pushed',
   )
+    .option('--add-postgres', 'First create a PostgreSQL database in the stack, and link it as DATABASE_URL')
     .option('--pull', 'Look up the tags of upstream images again')
     .addOption(
       option('--ttl <duration>', "Remove the stack and its new volumes after this time; 'none' cancels that", (text) =>

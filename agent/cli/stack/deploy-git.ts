@@ -6,7 +6,7 @@ import { deployKeyOf } from '../../../protocol/stacks/build-summary.ts';
 import { isAgreed } from '../ask.ts';
 import { ApiError, CliError, usageError } from '../cli-error.ts';
 import { flagOf } from '../flags/git-source.ts';
-import { readVariables } from '../flags/stack.ts';
+import { readEnvFile } from '../flags/stack.ts';
 import { GIT_FLAGS, type GitDeployFlags } from '../flags/stack-git.ts';
 import type { Session } from '../session.ts';
 import { printable, printableLine } from '../view/format.ts';
@@ -15,6 +15,7 @@ import { printUrls } from './apply-request.ts';
 import { confirmPlan, printPlan, printPlanAside } from './confirm-plan.ts';
 import { confirmPush, followPush, type PushFlags } from './follow-push.ts';
 import { gitRequestOf } from './git-request.ts';
+import { offerPostgres } from './offer-postgres.ts';
 
 /** They change no setting, so a command that has only these asks for the head. */
 const ONE_DEPLOY_OPTIONS = ['rollback', 'healthyDeadlineMs', 'pull', 'overwrite', 'autoPorts'];
@@ -32,37 +33,51 @@ export async function deployGit(
   }
   const given = {
     ...gitRequestOf(name, flags, before?.settings, session.io.env),
-    ...(await readVariables(session, flags.envFile)),
+    ...(await readEnvFile(session, flags.envFile)),
   };
   const isBare = Object.keys(given).every((field) => ONE_DEPLOY_OPTIONS.includes(field));
   const body = { ...given, ...((flags.head || flags.git !== undefined || isBare) && { head: true }) };
   if (body.auth?.type === 'deploy-key' && body.auth.secret === undefined) await generateKey(session, flags, name, body);
   const once = [body.rollback === false && '--no-rollback', body.healthyDeadlineMs && '--healthy-deadline'];
   for (const flag of once.filter(Boolean)) session.info(`${flag} applies to this deploy only, not to later pushes`);
-  const isDeployed = await deployHead(session, flags, name, body, before);
+  let planned = await planHead(session, name, body);
+  if (await offerPostgres(session, flags, name, { ...planned.plan, unsetVariables: planned.missingVariables }))
+    planned = await planHead(session, name, body);
+  const isDeployed = await deployPlanned(session, flags, name, { body, planned }, before);
   if (!isDeployed || (flags.git === undefined && before?.push)) return;
   const { settings, webhook } = await (await session.api()).call('getGitStack', { params: { stack: name } });
   session.info(`new commits: ${arrivalText(settings, webhook)}`);
   if (!webhook.isEnabled) session.suggest(`shoal stack webhook ${name} --enable   (to deploy each push at once)`);
 }
 
-/** Plans, confirms and follows the deploy of a commit. Returns whether it has been deployed. @throws CliError if the push fails */
-export async function deployHead(
-  session: Session,
-  flags: PushFlags,
-  name: string,
-  body: NonNullable<ApiRequest<'connectStack'>['body']>,
-  before?: GitStack,
-): Promise<boolean> {
-  const api = await session.api();
-  const request = { params: { stack: name }, body, isSafeToRetry: true, isTransfer: true };
-  const planned = await api.call('planGitStack', request).catch((error: unknown) => {
+type Body = NonNullable<ApiRequest<'connectStack'>['body']>;
+
+const requestOf = (stack: string, body: Body) => ({ params: { stack }, body, isSafeToRetry: true, isTransfer: true });
+
+async function planHead(session: Session, name: string, body: Body): Promise<GitStackPlan> {
+  return (await session.api()).call('planGitStack', requestOf(name, body)).catch((error: unknown) => {
     if (!(error instanceof ApiError) || error.problem.codedDetail?.code !== 'build-source.denied') throw error;
     throw new ApiError(
       error.problem,
       `for a private repository, store a token with 'shoal secret set ${name}/git-token', and use: shoal stack deploy ${name} --git URL --auth token --auth-secret git-token   (or: shoal stack deploy ${name} --git SSH-URL --auth deploy-key)`,
     );
   });
+}
+
+/** Plans, confirms and follows the deploy of a commit. @throws CliError if the push fails */
+export async function deployHead(session: Session, flags: PushFlags, name: string, body: Body): Promise<void> {
+  await deployPlanned(session, flags, name, { body, planned: await planHead(session, name, body) });
+}
+
+/** Returns whether the commit has been deployed. */
+async function deployPlanned(
+  session: Session,
+  flags: PushFlags,
+  name: string,
+  { body, planned }: { readonly body: Body; readonly planned: GitStackPlan },
+  before?: GitStack,
+): Promise<boolean> {
+  const api = await session.api();
   const isRefused = planned.plan.notices.some(({ level }) => level === 'error');
   printGitPlan(session, planned, { ...flags, detach: flags.detach === true && !isRefused && !flags.dryRun });
   if (isRefused || flags.dryRun) {
@@ -85,7 +100,7 @@ export async function deployHead(
     push = await confirmPush(session, flags, name, push, planned);
   } else {
     const acceptedRisks = await confirmPlan(session, flags, name, pruned(planned, flags));
-    push = (await api.call('connectStack', { ...request, body: { ...body, acceptedRisks } })).push;
+    push = (await api.call('connectStack', requestOf(name, { ...body, acceptedRisks }))).push;
   }
   if (push === undefined)
     throw new CliError(exitCodes.failed, `stack ${name} has no push`, { next: `shoal stack show ${name}` });

@@ -1,17 +1,19 @@
 import { resolve } from 'node:path';
 import { withBuiltImages } from '../../../protocol/compose/source/built-images.ts';
+import type { LoadedSource } from '../../../protocol/compose/source/load-source.ts';
 import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { checkInside } from '../disk-files.ts';
-import { readVariables, type StackDeployFlags, settingsOf } from '../flags/stack.ts';
+import { readEnvFile, type StackDeployFlags, settingsOf } from '../flags/stack.ts';
 import type { Session } from '../session.ts';
-import { applyPlan, applyRequest, type Content, requestPlan } from './apply-request.ts';
+import { applyPlan, type Content, requestPlan } from './apply-request.ts';
 import { buildImages, checkLocalBuilds } from './build-images.ts';
 import { printPlan } from './confirm-plan.ts';
 import { fetchLinks } from './fetch-links.ts';
 import { findSource } from './fetch-source.ts';
 import { composePathsOf, type LocalStack, loadLocalProject } from './local-project.ts';
+import { offerPostgres } from './offer-postgres.ts';
 import { offerUndelete } from './offer-undelete.ts';
 import { printNotices } from './print-notices.ts';
 import { findProject } from './read-stack.ts';
@@ -23,8 +25,7 @@ export async function deployStack(session: Session, flags: StackDeployFlags, giv
   if (name === undefined) return refuse(session, notices);
   await offerUndelete(session, flags, name);
   const stored = await findSource(session, name);
-  const linkedVariables = (await fetchLinks(session, name)).map(({ env }) => env);
-  const stack = { name, usage, stored, linkedVariables, settings: settingsOf(flags, session.io.env) };
+  const stack = { name, usage, stored, settings: settingsOf(flags, session.io.env) };
   const isMissing = notices.some(({ codedDetail }) => codedDetail?.code === 'loader.no-file');
   // A stored copy must not stand in for a file that the user has named and misspelled.
   if (usage.name === undefined && !isMissing) return refuse(session, notices);
@@ -32,9 +33,31 @@ export async function deployStack(session: Session, flags: StackDeployFlags, giv
   if (paths.length > 0) return deployFiles(session, flags, stack, paths);
   if (stored === undefined || !hasFiles(stored)) return refuse(session, notices);
   session.info(`no Compose file is here, so the stored files of stack ${name} are deployed`);
-  await applyRequest(session, flags, name, {
-    compose: { ...stack.settings, ...(await readVariables(session, flags.envFile)) },
-  });
+  const content = { compose: { ...stack.settings, ...(await readEnvFile(session, flags.envFile)) } };
+  let plan = await requestPlan(session, flags, name, content);
+  if (await offerPostgres(session, flags, name, plan)) plan = await requestPlan(session, flags, name, content);
+  await applyPlan(session, flags, name, plan, (send) => send(content));
+}
+
+const filesOf = ({ document, notices, source }: LoadedSource) => ({
+  apps: (document?.apps ?? []).map(({ name, spec }) => ({ name, image: spec.image })),
+  notices,
+  unsetVariables: source.variables.flatMap(({ name, origin }) => (origin === 'unset' ? name : [])),
+});
+
+/** Loads this machine's files, and loads them again if the user has added a database. That comes before the builds, which take long. */
+async function loadWithDatabase(
+  session: Session,
+  flags: StackDeployFlags,
+  stack: LocalStack,
+  paths: readonly string[],
+) {
+  const load = async () => {
+    const linkedVariables = (await fetchLinks(session, stack.name)).map(({ env }) => env);
+    return loadLocalProject(session, flags, { ...stack, linkedVariables }, paths);
+  };
+  const first = await load();
+  return (await offerPostgres(session, flags, stack.name, filesOf(first.loaded))) ? load() : first;
 }
 
 function refuse(session: Session, notices: readonly StackNotice[]): void {
@@ -49,7 +72,7 @@ async function deployFiles(
   paths: readonly string[],
 ): Promise<void> {
   const { name } = stack;
-  const { loaded, compose, partial } = await loadLocalProject(session, flags, stack, paths);
+  const { loaded, compose, partial } = await loadWithDatabase(session, flags, stack, paths);
   // Only the agent knows what the stack has stored.
   const own = loaded.notices.filter(
     ({ codedDetail }) => !/^(sources\.|mapping\.data-path$)/.test(codedDetail?.code ?? ''),

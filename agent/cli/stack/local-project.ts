@@ -67,13 +67,18 @@ function locate(flags: ComposeFlags, { usage, stored }: LocalStack, paths: reado
   return { root, composeFiles: paths.map(fromRoot), ...(!isDefault && { envFiles: envPaths.map(fromRoot) }) };
 }
 
-function sourceOf({ files, variables, ...options }: StackExport): StackSource {
+function sourceOf({ files, variables, ...options }: StackExport, isLocal: (path: string) => boolean): StackSource {
+  // Only the agent can read such an env file, so its variables must not count as deleted here.
+  const isWithheld = files.some(
+    ({ path, holds, contentBase64 }) => holds === 'values' && contentBase64 === undefined && !isLocal(path),
+  );
   return {
     ...options,
     files,
-    variables: variables.map((each) =>
-      each.origin === 'unset' ? each : { value: PLACEHOLDER, ...each, isKeepable: true },
-    ),
+    variables: variables.map((each) => {
+      const origin = isWithheld && each.origin === 'file' ? 'kept' : each.origin;
+      return origin === 'unset' ? each : { value: PLACEHOLDER, ...each, origin, isKeepable: true };
+    }),
   };
 }
 
@@ -166,7 +171,7 @@ export async function loadLocalProject(
   const isLocal = (path: string) => tree.stat(resolve(root, path)) !== undefined;
   const load = (variables: Record<string, string>) =>
     loadSource(
-      stored ? sourceOf(stored) : EMPTY_SOURCE,
+      stored ? sourceOf(stored, isLocal) : EMPTY_SOURCE,
       { ...settings, ...place, variables, tree },
       { stack: name, stackId, hasSecret: () => true, linkedVariables: stack.linkedVariables },
     );

@@ -117,7 +117,7 @@ async function deployVariables(
 ): Promise<void> {
   const { item: found } = await (await session.api()).find('getStack', { params: { stack } });
   const push = async (head: boolean) =>
-    void (await deployHead(session, flags, stack, { ...withoutUndefined(optionsOf(flags)), ...compose, head }));
+    deployHead(session, flags, stack, { ...withoutUndefined(optionsOf(flags)), ...compose, head });
   if (found && headAwaitsVariables(found, compose)) return push(true);
   const plan = await requestPlan(session, flags, stack, { compose });
   if (found?.git && plan.builds?.length) return push(false);

@@ -8,8 +8,14 @@ export interface VariableScope {
   readonly variables: { get(name: string): string | undefined };
   readonly context: {
     readonly unsetVariables: { has(name: string): boolean; add(name: string): unknown };
+    readonly keptEntries?: ReadonlyMap<string, string> | undefined;
     spend(kind: 'values' | 'characters', amount: number, at: SourceLocation): void;
-    lookUp(variables: VariableScope['variables'], name: string, at: SourceLocation): string | undefined;
+    lookUp(
+      variables: VariableScope['variables'],
+      name: string,
+      at: SourceLocation,
+      use?: { fallback: string },
+    ): string | undefined;
     report(level: 'error' | 'warning', at: SourceLocation, message: Message): void;
   };
 }
@@ -59,7 +65,9 @@ function evaluate(expression: string, at: SourceLocation, scope: VariableScope, 
   const { context, variables } = scope;
   const [head = '', name, colon, operator] = /^([A-Za-z_]\w{0,1023})(?:$|(:?)([-+?]))/.exec(expression) ?? [];
   if (name === undefined) throw new LoadError(at, msg('loader.invalid-interpolation'));
-  const value = context.lookUp(variables, name, at);
+  const value = context.lookUp(variables, name, at, {
+    fallback: operator === '-' ? expression.slice(head.length) : '',
+  });
   const isSet = value !== undefined && !(colon && value === '');
   const operand = () => interpolate(expression.slice(head.length), at, scope, depth + 1);
   if (operator === '+') return isSet ? operand() : '';

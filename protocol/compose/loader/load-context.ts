@@ -3,7 +3,7 @@ import { linkPlaceholderOf } from '../../data/link-variables.ts';
 import { limits } from '../../limits.ts';
 import { type Message, msg, toDetail } from '../../messages/message.ts';
 import type { SourceLocation, StackNotice } from '../../schemas/stacks/stack-document.ts';
-import type { LoadOptions, ProjectFiles, Usage } from '../project.ts';
+import type { LoadOptions, Lookup, ProjectFiles, Usage } from '../project.ts';
 import { LoadError } from './load-error.ts';
 
 /** The work that one project may cause, over all its files and passes. Loading blocks the agent's event loop. */
@@ -33,6 +33,7 @@ export class LoadContext {
     secretVariables: new Set(),
   };
   readonly stackVariables: LoadOptions['stackVariables'];
+  readonly keptEntries: LoadOptions['keptEntries'];
   hasErrors = false;
   readonly #keptVariables: LoadOptions['keptVariables'];
   readonly #linkedVariables: LoadOptions['linkedVariables'];
@@ -40,9 +41,10 @@ export class LoadContext {
   readonly #files: ProjectFiles;
   readonly #workingDirectory: string;
 
-  constructor({ files, workingDirectory, stackVariables, keptVariables, linkedVariables }: LoadOptions) {
+  constructor({ files, workingDirectory, stackVariables, keptVariables, keptEntries, linkedVariables }: LoadOptions) {
     this.#linkedVariables = linkedVariables;
     this.stackVariables = stackVariables;
+    this.keptEntries = keptEntries;
     this.#keptVariables = keptVariables;
     this.#files = files;
     this.#workingDirectory = workingDirectory;
@@ -57,12 +59,17 @@ export class LoadContext {
   }
 
   /** Returns the value of a variable, and records its use. */
-  lookUp(variables: Scope['variables'], name: string, at?: SourceLocation, purpose?: 'secret'): string | undefined {
+  lookUp(
+    variables: Scope['variables'],
+    name: string,
+    at?: SourceLocation,
+    { purpose, fallback }: Partial<Pick<Lookup, 'purpose' | 'fallback'>> = {},
+  ): string | undefined {
     // Its use is not recorded, so that the placeholder is never stored as a value.
     if (this.#linkedVariables?.includes(name)) return linkPlaceholderOf(name);
     const own = variables.get(name);
     const value = own ?? this.#keptVariables?.get(name);
-    this.usage.lookups.push({ name, value, at, purpose, isKept: value !== own });
+    this.usage.lookups.push({ name, value, at, purpose, fallback, isKept: value !== own });
     return value;
   }
 

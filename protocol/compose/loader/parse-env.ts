@@ -59,9 +59,18 @@ export function* parseEnv(
     if (head === undefined) throw new LoadError(at, msg('loader.invalid-env-line'));
     const rest = statement.slice(head.length);
     if (separator) values.set(key, isRaw ? rest : parseValue(rest.trimStart(), remaining, at, scope));
-    const value = separator ? values.get(key) : scope.context.lookUp(scope.variables, key, at);
+    const value = separator ? values.get(key) : valueOfName(at, values, scope);
     if (value !== undefined) yield { at, value };
   }
+}
+
+/** Returns the value of an entry that has only a name. A kept value counts as stated in the file. */
+function valueOfName(at: SourceLocation, values: EnvOptions['values'], { context, variables }: VariableScope) {
+  const { key } = at;
+  const kept = context.keptEntries?.get(key);
+  if (kept === undefined || variables.get(key) !== undefined) return context.lookUp(variables, key, at);
+  values.set(key, kept);
+  return kept;
 }
 
 /** Parses the text after `=`. A quoted value may continue on the `remaining` lines. */

@@ -43,6 +43,10 @@ export function withFallback(scope: Scope, entries: ReadonlyMap<string, Node>): 
 export const withoutEntries = (text: string, names: ReadonlySet<string>): string =>
   [...statementsOf(text)].flatMap((each) => (names.has(each.name) ? [] : each.text)).join('\n');
 
+/** Returns the text of an env file in which some entries have only their name. */
+export const withoutValues = (text: string, names: ReadonlySet<string>): string =>
+  [...statementsOf(text)].map((each) => (names.has(each.name) ? each.name : each.text)).join('\n');
+
 export const entryNamesOf = (text: string): string[] => [...statementsOf(text)].flatMap(({ name }) => name || []);
 
 /** Splits an env file without evaluating it. A value is as it was written, without its quotes. Comments and empty lines have no name. */

@@ -11,15 +11,16 @@ import { DEFAULT_ROOT, entriesOfTexts, filesOfEntries } from '../memory-files.ts
 import { noticeOf } from '../notices.ts';
 import type { Project, ProjectFiles, Usage } from '../project.ts';
 import { imagesFor, withBuiltImages } from './built-images.ts';
+import { type DeletedVariable, findDeletedVariables } from './deleted-variables.ts';
 import { FileRecorder } from './file-recorder.ts';
 import { applySettings } from './settings.ts';
 import type { StackSource, StoredFile } from './stack-source.ts';
 import {
   exposedSecrets,
   loadOptionsOf,
-  outdatedOf,
   reportVariables,
   variablesAfter,
+  withCurrentOrigins,
   withoutBlanks,
 } from './variables.ts';
 
@@ -51,6 +52,8 @@ export interface LoadedSource {
   readonly notices: readonly StackNotice[];
   /** What differs from the stored source, or is taken from it. */
   readonly changes: readonly StackNotice[];
+  /** A user must confirm these. */
+  readonly deletedVariables: readonly DeletedVariable[];
 }
 
 /** Checks whether a change has a whole source, and not only edits of the stored one. */
@@ -71,6 +74,13 @@ function selectFiles(source: StackSource, change: SourceChange, root: string) {
   if (!replacesFiles(change)) return { sent, given: filesOfEntries([], root), spare: [...stored.values(), ...sent] };
   const isSpare = ({ path, holds }: StoredFile) => holds || (change.commit === undefined && !hasDefaultName(path));
   return { sent, given: change.tree ?? filesOfEntries(sent, root), spare: [...stored.values()].filter(isSpare) };
+}
+
+/** Says what has happened to the env files that give the project its variables. See `withCurrentOrigins`. */
+function envFileOf(usage: Usage, stored: readonly StoredFile[], isSent: (path: string) => boolean) {
+  const read = usage.envPaths.filter((path) => usage.envFiles.has(path));
+  if (read.length > 0) return read.some(isSent) ? 'sent' : undefined;
+  return stored.some(({ isOfService }) => isOfService === false) ? 'lost' : undefined;
 }
 
 /** A stored route outlives its service, whose profile may be off. A route of the request must name an active service. */
@@ -115,9 +125,10 @@ export function loadSource(stored: StackSource, change: SourceChange, target: Ta
       linkedVariables: target.linkedVariables,
     });
   const first = load(base.variables);
-  const outdated = new Set(outdatedOf(base.variables, environment, first.usage));
-  const current = base.variables.map((each) => (outdated.has(each) ? { ...each, origin: 'file' as const } : each));
-  const { project, usage, notices } = outdated.size > 0 ? load(current) : first;
+  const isSent = (path: string) => files.isGiven(path) || sent.some((each) => posix.resolve(root, each.path) === path);
+  const current = withCurrentOrigins(base.variables, environment, first.usage, envFileOf(first.usage, spare, isSent));
+  const isSame = current.every((each, index) => each === base.variables[index]);
+  const { project, usage, notices } = isSame ? first : load(current);
 
   const routes = project && selectRoutes(project, base, change);
   const searchedFiles = new FileRecorder(root, given, spare);
@@ -147,7 +158,7 @@ export function loadSource(stored: StackSource, change: SourceChange, target: Ta
   );
   // Other notices could quote the value.
   const refusal = noticeOf('error', exposed, (names) => msg('sources.secret-sealed', { names }));
-  if (refusal.length > 0) return { source, usage, builds: [], notices: refusal, changes: [] };
+  if (refusal.length > 0) return { source, usage, builds: [], notices: refusal, changes: [], deletedVariables: [] };
 
   const paths = new Set(source.files.flatMap(({ path, kind }) => (kind === 'file' ? path : [])));
   const kept = source.files.filter(({ path }) => isReplaced && paths.has(path) && !files.isGiven(path));
@@ -158,8 +169,11 @@ export function loadSource(stored: StackSource, change: SourceChange, target: Ta
   );
   const unread = isReplaced ? [] : sent.flatMap(({ path }) => (paths.has(path) ? [] : path));
   const dropped = stored.composeFiles.filter((path) => !paths.has(posix.normalize(path)));
+  const deletedVariables = findDeletedVariables({ files: base.files, variables: current }, source, usage);
+  const deletedNames = new Set(deletedVariables.map(({ name }) => name));
+  const others = source.variables.filter(({ name }) => !deletedNames.has(name));
   const changes = [
-    ...reportVariables(stack, base.variables, source.variables, change.variables ?? {}),
+    ...reportVariables(stack, base.variables, others, change.variables ?? {}),
     ...noticeOf('warning', routes?.orphans ?? [], (names) => msg('sources.route-orphaned', { names, stack })),
     ...noticeOf(
       kept.every(({ holds }) => holds) ? 'note' : 'warning',
@@ -178,5 +192,6 @@ export function loadSource(stored: StackSource, change: SourceChange, target: Ta
     document: document && withBuiltImages(document, builds, source.images),
     notices: [...notices, ...(mapped?.notices ?? [])],
     changes: document ? changes : [],
+    deletedVariables,
   };
 }

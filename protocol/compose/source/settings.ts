@@ -5,13 +5,19 @@ import type { StackSettings } from '../../schemas/stacks/stack-source.ts';
 import { parseRoute, type RouteAddress } from '../../traffic/route-syntax.ts';
 import { LoadContext } from '../loader/load-context.ts';
 import { LoadError } from '../loader/load-error.ts';
-import { readEnvFiles, withoutEntries } from '../loader/read-env-files.ts';
+import { readEnvFiles, withoutEntries, withoutValues } from '../loader/read-env-files.ts';
 import { textOf } from '../loader/tree.ts';
 import { addressOf } from '../mapping/address-of.ts';
 import { DEFAULT_ROOT, memoryFiles } from '../memory-files.ts';
 import type { StackSource, StoredFile } from './stack-source.ts';
 
 const VARIABLE_NAME = /^[\p{L}\p{N}_.[\]-]{1,256}$/u;
+
+/** Settings after `checkSettings`. */
+export interface CheckedSettings extends StackSettings {
+  /** The variables in `set` that come from the stack's env file. It is absent if the settings do not replace that file. */
+  readonly envFileNames?: readonly string[];
+}
 
 /** Parses text in the syntax of `.env`. A reference to an unknown variable is refused, because it is often a `$` in a password. */
 export function parseVariables(text: string): Record<string, string> {
@@ -67,8 +73,12 @@ const changeProfiles = (stored: readonly string[], { profiles, removeProfiles = 
   );
 
 /** Returns settings with `setFromText` parsed. @throws ShoalError invalid-request if they are invalid, or remove what is not stored */
-export function checkSettings<T extends StackSettings>(stored: Pick<StackSource, 'routes' | 'profiles'>, given: T): T {
-  const set = { ...(given.setFromText && parseVariables(given.setFromText)), ...given.set };
+export function checkSettings<T extends StackSettings>(
+  stored: Pick<StackSource, 'routes' | 'profiles'>,
+  given: T,
+): T & CheckedSettings {
+  const ofText = given.setFromText ? parseVariables(given.setFromText) : {};
+  const set = { ...ofText, ...given.set };
   const route = given.removeRoutes?.find((name) => !stored.routes.some((text) => isNamedBy(text, name)));
   const profile = given.removeProfiles?.find((name) => !stored.profiles.includes(name));
   const problem =
@@ -76,17 +86,22 @@ export function checkSettings<T extends StackSettings>(stored: Pick<StackSource,
     (route !== undefined && msg('sources.unknown-route', { route })) ||
     (profile !== undefined && msg('sources.unknown-profile', { profile }));
   if (problem) throw new ShoalError('invalid-request', problem);
-  return { ...given, set, setFromText: '' };
+  const envFileNames = Object.keys(ofText).filter((name) => !Object.hasOwn(given.set ?? {}, name));
+  return { ...given, set, setFromText: '', ...(given.isEnvFile && { isEnvFile: false, envFileNames }) };
 }
 
 /** Returns checked settings that do what two of them do in turn. @throws ShoalError invalid-request if a new route is malformed */
-export function combineSettings(first: StackSettings, second: StackSettings): StackSettings {
+export function combineSettings(first: CheckedSettings, second: CheckedSettings): CheckedSettings {
   const text = second.routes?.find((each) => !each.includes('=') || routeOf(each) === undefined);
   if (text !== undefined) throw new ShoalError('invalid-request', msg('sources.invalid-route', { text }));
-  const kept = Object.entries(first.set ?? {}).filter(([name]) => !second.unset?.includes(name));
+  const isReplaced = (name: string) => second.envFileNames !== undefined && first.envFileNames?.includes(name);
+  const kept = Object.entries(first.set ?? {}).filter(([name]) => !second.unset?.includes(name) && !isReplaced(name));
+  const envFileNames =
+    second.envFileNames ?? first.envFileNames?.filter((name) => !Object.hasOwn(second.set ?? {}, name));
   return {
     ...first,
     ...second,
+    ...(envFileNames && { envFileNames }),
     set: { ...Object.fromEntries(kept), ...second.set },
     unset: union(first.unset, second.unset).slice(-limits.stackVariables),
     profiles: changeProfiles(first.profiles ?? [], second),
@@ -97,22 +112,41 @@ export function combineSettings(first: StackSettings, second: StackSettings): St
 }
 
 /** Removes variables from a file, if it is an env file. */
-export function withoutVariables(file: StoredFile, names: ReadonlySet<string>): StoredFile {
+export const withoutVariables = (file: StoredFile, names: ReadonlySet<string>): StoredFile =>
+  editEntries(file, names, withoutEntries);
+
+/** Leaves only the names of some variables in a file, if it is an env file. A deploy of that file then does not delete them. */
+export const withoutValuesOf = (file: StoredFile, names: ReadonlySet<string>): StoredFile =>
+  editEntries(file, names, withoutValues);
+
+function editEntries(file: StoredFile, names: ReadonlySet<string>, edit: typeof withoutEntries): StoredFile {
   if (file.holds !== 'values' || names.size === 0) return file;
-  const text = withoutEntries(Buffer.from(file.contentBase64 ?? '', 'base64').toString(), names);
+  const text = edit(Buffer.from(file.contentBase64 ?? '', 'base64').toString(), names);
   return { ...file, contentBase64: Buffer.from(text).toString('base64') };
 }
 
 /** Applies checked settings. Removing a value that hides an env file's uncovers that one. @throws ShoalError too-large */
-export function applySettings(source: StackSource, settings: StackSettings): StackSource {
+export function applySettings(source: StackSource, settings: CheckedSettings): StackSource {
   const variables = new Map(source.variables.map((variable) => [variable.name, variable]));
   const inFiles = new Set(settings.unset?.filter((name) => variables.get(name)?.origin === 'file'));
   for (const name of settings.unset ?? []) {
     const { value: _, ...old } = variables.get(name) ?? { name, isUsed: false };
     variables.set(name, { ...old, origin: 'unset', isKeepable: false, isPending: true });
   }
-  for (const [name, value] of Object.entries(settings.set ?? {}))
-    variables.set(name, { isUsed: false, ...variables.get(name), name, value, origin: 'set', isPending: true });
+  // The load finds these in no env file, and deletes them as it does any other entry, unless they are set again below.
+  for (const old of settings.envFileNames ? variables.values() : [])
+    if (old.isOfEnvFile && old.origin !== 'unset') variables.set(old.name, { ...old, origin: 'file' });
+  const ofEnvFile = new Set(settings.envFileNames);
+  for (const [name, value] of Object.entries(settings.set ?? {})) {
+    const { isOfEnvFile: _, ...old } = variables.get(name) ?? { name, isUsed: false };
+    variables.set(name, {
+      ...old,
+      value,
+      origin: 'set',
+      isPending: true,
+      ...(ofEnvFile.has(name) && { isOfEnvFile: true }),
+    });
+  }
   const profiles = changeProfiles(source.profiles, settings);
   const routes = changeRoutes(source.routes, settings);
   const stored = [...variables.values()].filter(({ origin }) => origin === 'set');

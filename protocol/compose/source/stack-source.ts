@@ -11,8 +11,10 @@ export interface StoredFile extends SourceFile, Sealable {
 }
 
 export interface StoredVariable extends StackVariable, Sealable {
-  /** Whether its value is kept after its env file has lost it. That is so once a file has referred to it by name. */
+  /** Whether its value is kept if the stack loses the whole env file. That is so once a file has referred to it by name. */
   readonly isKeepable?: boolean;
+  /** Whether its value came from an env file that is not stored. The next env file that lacks it deletes it. */
+  readonly isOfEnvFile?: boolean;
   /** Whether it appears only in the names of images. */
   readonly isImageOnly?: boolean;
 }

@@ -2,8 +2,11 @@ import { isPreviewVariable } from '../../foundation/names.ts';
 import { msg } from '../../messages/message.ts';
 import type { StackNotice } from '../../schemas/stacks/stack-document.ts';
 import { noticeOf } from '../notices.ts';
-import type { LoadOptions, Usage } from '../project.ts';
+import type { LoadOptions, Lookup, Usage } from '../project.ts';
 import type { StoredVariable } from './stack-source.ts';
+
+// A variable that is deleted from its env file is deleted. A value is *kept* only if the stack has lost the whole file, as it does in a
+// rollback or a removal, and only until a request brings an env file again.
 
 type Variables = readonly StoredVariable[];
 
@@ -21,12 +24,14 @@ export function withoutBlanks(stored: Variables, environment: Readonly<Record<st
 export function loadOptionsOf(
   stored: Variables,
   environment: ReadonlyMap<string, string>,
-): Required<Pick<LoadOptions, 'variables' | 'stackVariables' | 'keptVariables'>> {
+): Required<Pick<LoadOptions, 'variables' | 'stackVariables' | 'keptVariables' | 'keptEntries'>> {
   const set = stored.filter(({ origin, isSealed, isPending }) => origin === 'set' && (!isSealed || isPending));
   return {
     variables: Object.fromEntries([...valuesOf(stored.filter(isExplicit)), ...environment]),
     stackVariables: new Map(set.map(({ name, value = '' }) => [name, environment.get(name) ?? value])),
-    keptVariables: valuesOf(stored.filter(({ isKeepable }) => isKeepable)),
+    keptVariables: valuesOf(stored.filter(({ origin, isKeepable }) => origin === 'kept' && isKeepable)),
+    // An export lists a secret in its env file by name only.
+    keptEntries: valuesOf(stored.filter(({ origin, isSecret }) => origin === 'file' && isSecret)),
   };
 }
 
@@ -34,17 +39,38 @@ export function loadOptionsOf(
 export const fileValuesOf = ({ envFiles, envPaths }: Usage): Map<string, string> =>
   new Map([...envFiles.keys(), ...envPaths].flatMap((path) => [...(envFiles.get(path) ?? [])]));
 
-/** Lists the values from an earlier deploy's environment that the user has since changed in an env file. The later change wins. */
-export function outdatedOf(stored: Variables, environment: ReadonlyMap<string, string>, usage: Usage): Variables {
-  const inFiles = fileValuesOf(usage);
-  return stored.filter(
-    ({ name, origin, fileValue }) =>
-      origin === 'deploy' &&
-      !environment.has(name) &&
-      usage.envPaths.some((path) => usage.envFiles.get(path)?.get(name)) &&
-      inFiles.get(name) !== fileValue,
-  );
+/** Checks whether the user has changed a variable in an env file since a deploy took its value from the environment. The later change wins. */
+function isOutdated({ name, value, fileValue }: StoredVariable, inFile: string | undefined, usage: Usage): boolean {
+  // A shell often has the entries of `.env`, so such a value goes with its entry.
+  if (inFile === undefined) return value === fileValue;
+  return inFile !== fileValue && usage.envPaths.some((path) => usage.envFiles.get(path)?.get(name));
 }
+
+/**
+ * Returns the stored variables with the origins that they have in a load. Those that do not change are the same objects.
+ *
+ * @param envFile `sent` if the request has an env file of the project, and `lost` if the load reads none although one is stored
+ */
+export function withCurrentOrigins(
+  stored: Variables,
+  environment: ReadonlyMap<string, string>,
+  usage: Usage,
+  envFile: 'sent' | 'lost' | undefined,
+): Variables {
+  const inFiles = fileValuesOf(usage);
+  return stored.map((variable): StoredVariable => {
+    const { name, origin, isOfEnvFile } = variable;
+    if (origin === 'file' && envFile === 'lost' && !isOfEnvFile && !inFiles.has(name)) return asKept(variable);
+    const followsFile =
+      (origin === 'kept' && isOfEnvFile && envFile === 'sent') ||
+      (origin === 'deploy' && !environment.has(name) && isOutdated(variable, inFiles.get(name), usage));
+    return followsFile ? { ...variable, origin: 'file', isOfEnvFile: false } : variable;
+  });
+}
+
+/** Returns a variable as it is stored without its env file. */
+export const asKept = (variable: StoredVariable): StoredVariable =>
+  variable.origin === 'file' ? { ...variable, origin: 'kept', isOfEnvFile: true } : variable;
 
 /** Returns the variables after a load. Of the request's environment, they include only what the files use. */
 export function variablesAfter(stored: Variables, environment: ReadonlyMap<string, string>, usage: Usage): Variables {
@@ -67,11 +93,12 @@ export function variablesAfter(stored: Variables, environment: ReadonlyMap<strin
     );
     if (found.origin === 'unset' && uses.every(({ value }) => value !== undefined)) return [];
     const isSecret = usage.secretVariables.has(name) || old?.isSecret === true;
-    const isShown = usage.passed.has(name) || uses.some(({ purpose }) => !purpose);
+    const isShown = usage.passed.has(name) || uses.some((use) => !use.purpose && !isListedName(use));
     return {
       name,
       ...found,
       ...(fileValue !== undefined && { fileValue }),
+      ...(old?.isOfEnvFile && ['set', 'kept'].includes(found.origin) && { isOfEnvFile: true }),
       ...(isSecret && { isSecret, isSealed: !isShown }),
       isUsed: uses.length > 0 || usage.passed.has(name),
       // A value that only an included project sees must not appear in the others on the next load.
@@ -84,6 +111,9 @@ export function variablesAfter(stored: Variables, environment: ReadonlyMap<strin
   });
 }
 
+/** Checks whether a use is a line of an env file that has only the name. Whatever takes the value from there is a use of its own. */
+const isListedName = ({ name, at, fallback }: Lookup): boolean => at?.key === name && fallback === undefined;
+
 function currentValue(
   old: StoredVariable | undefined,
   given: string | undefined,
@@ -94,7 +124,7 @@ function currentValue(
   if (given !== undefined) return { origin: old?.origin === 'set' ? 'set' : 'deploy', value: given };
   if (old && isExplicit(old)) return { origin: old.origin, value };
   if (inFile !== undefined && !uses.some(({ isKept }) => isKept)) return { origin: 'file', value: inFile };
-  return old?.isKeepable ? { origin: 'kept', value } : { origin: 'unset' };
+  return old?.origin === 'kept' && old.isKeepable ? { origin: 'kept', value } : { origin: 'unset' };
 }
 
 /** Lists the stored secrets that a load has used for something else, although the request does not give their values. */

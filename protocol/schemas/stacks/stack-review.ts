@@ -30,6 +30,7 @@ export const StackRisk = Type.Object({
     'access-needed',
     'files-replaced',
     'secret-replaced',
+    'variable-deleted',
     'commit-undone',
     'unsafe-change',
   ]),

@@ -56,6 +56,9 @@ const settings = {
   setFromText: Type.Optional(
     Type.String({ maxLength: limits.fileBytes, description: 'More variables to store, in the syntax of `.env`.' }),
   ),
+  isEnvFile: flag(
+    '`setFromText` replaces the last text with this flag. The variables that only that one had are deleted.',
+  ),
   unset: texts('Variables to remove, or whose default is accepted.', limits.stackVariables),
   composeFiles: texts('Default: the stored ones. If empty: compose.yaml and its usual alternatives.', 16),
   profiles: texts('Profiles to add to the stored ones.'),
@@ -125,7 +128,7 @@ export const StackVariable = Type.Object({
     [Type.Literal('set'), Type.Literal('deploy'), Type.Literal('file'), Type.Literal('kept'), Type.Literal('unset')],
     {
       description:
-        '`set`: stored by a user. `deploy`: from the environment of a deploy. `file`: from an env file. `kept`: no longer in its env file. `unset`: it has no value.',
+        '`set`: stored by a user. `deploy`: from the environment of a deploy. `file`: from an env file. `kept`: from an earlier deploy, whose file is not stored. `unset`: it has no value.',
     },
   ),
   value: Type.Optional(Type.String()),

@@ -53,6 +53,36 @@ it('links a database although its page is closed before the database runs', asyn
   expect(served.containers.created.at(-1)).toMatchObject({ app: 'shop/shop', areDatabasesReady: true });
 });
 
+it('adds PostgreSQL before the first deploy of a repository, but not for a plan', async () => {
+  const compose = (keys: string) => `services: { web: { image: "test:1", expose: [80], restart: always, ${keys} } }`;
+  const databasesOf = (stack: string) => served.mesh.host(1).platform.databases.list(stack);
+  const urlsOf = (stack: string) =>
+    served.containers.created.flatMap(({ app, env }) => (app === `${stack}/web` ? [env.DATABASE_URL] : []));
+  const addPostgres = page.getByRole('checkbox', { name: 'Add PostgreSQL' });
+  const result = page.getByRole('region', { name: 'Result' }).getByRole('link', { name: /^http:/ });
+  served.mesh.git.repository('https://git.test/visits.git').commit({ 'compose.yaml': compose('') });
+  await open('new/git');
+  await field('Git URL').fill('https://git.test/visits.git');
+  await addPostgres.check();
+  await page.getByRole('button', { name: 'Show plan' }).click();
+  await page.getByRole('heading', { name: 'Plan' }).waitFor();
+  expect([databasesOf('visits'), await brokenRules(page, 'add-postgres')]).toEqual([[], []]);
+  await deploy();
+  await result.first().waitFor();
+  expect(urlsOf('visits')).toEqual([expect.stringContaining('@postgres.visits.internal')]);
+
+  // The form of a Compose file offers it once the plan lacks the variable.
+  await open('new/compose');
+  await field('Compose file').fill(compose(`environment: ["DATABASE_URL=\${DATABASE_URL:?}"]`));
+  await field('Name').fill('orders');
+  expect(await addPostgres.count()).toBe(0);
+  await deploy();
+  await addPostgres.check();
+  await deploy();
+  await result.first().waitFor();
+  expect(urlsOf('orders')).toEqual([expect.stringContaining('@postgres.orders.internal')]);
+});
+
 it("tells a template's app the domain that was added to it", async () => {
   await open('stacks/wordpress/domains');
   await page.getByRole('button', { name: 'Add domain' }).click();

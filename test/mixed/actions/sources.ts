@@ -1,6 +1,7 @@
 import type { ApiBody, ApiResponse } from '../../../protocol/api-client.ts';
 import { type Client, codesOf, isAccepted, type Reply } from '../client.ts';
 import {
+  FILE_VARIABLE,
   filesOf,
   HEALTHY_DEADLINE_MS,
   isTemporary,
@@ -53,7 +54,14 @@ const binnedStack = async ({ client, dice }: Turn) =>
   dice.among('stack', await client.list('listStacks', { query: { bin: true } }), ({ name }) => name);
 
 export function deployCompose(turn: Turn, stack: string): Promise<Intent> {
-  const { files, summary } = filesOf(turn.release, turn.dice, turn.layout);
+  const { files: own, summary } = filesOf(turn.release, turn.dice, turn.layout);
+  // Some machines have no env file, and some have deleted its entry.
+  const envFile = turn.dice.pick('env file', ['missing', 'empty', 'filled']);
+  const files = {
+    ...own,
+    'compose.yaml': `${own['compose.yaml']}x-flag: \${${FILE_VARIABLE}:-off}\n`,
+    ...(envFile !== 'missing' && { '.env': envFile === 'empty' ? '' : `${FILE_VARIABLE}=${turn.release.name}` }),
+  };
   const [prune, reset] = [turn.maybe('prune', true, 0.7), turn.maybe('reset', {})];
   const command = `stack deploy ${stack} -f compose.yaml${flags({ prune, 'reset-overrides': reset !== undefined })}`;
   const set = { TOKEN: VALUE_MARK, ...turn.maybe('mode', { MODE: newValue(turn) }) };
@@ -174,7 +182,14 @@ export const sourceActions: Readonly<Record<string, Action>> = {
       const missing = ['TOKEN', 'MODE'].filter((name) =>
         variables.every((each) => each.name !== name || each.value === undefined),
       );
-      const compose = { set: Object.fromEntries(missing.map((name) => [name, newValue(turn)])) };
+      const origin = from ? await turn.client.get('getStackValues', { params: { stack: from } }) : undefined;
+      const hasFlag = (all: typeof variables = []) =>
+        all.some(({ name, value, isUsed }) => name === FILE_VARIABLE && value && isUsed);
+      const lacksFlag = hasFlag(origin?.variables) && !hasFlag(variables);
+      const compose = {
+        set: Object.fromEntries(missing.map((name) => [name, newValue(turn)])),
+        ...(lacksFlag && { unset: [FILE_VARIABLE] }),
+      };
       return from === undefined || to === undefined
         ? undefined
         : planned(turn, to, `stack promote ${from} ${to}`, { promote: { from }, compose, prune: true });

@@ -4,7 +4,7 @@ import type { Client } from '../client.ts';
 import type { Feature } from '../layout.ts';
 import type { Run } from '../run.ts';
 import { firstNameOf } from '../stack-names.ts';
-import { DOMAIN, isTemporary, registryOf, SHARED_NAMESPACE } from '../test-app.ts';
+import { DOMAIN, FILE_VARIABLE, isTemporary, registryOf, SHARED_NAMESPACE } from '../test-app.ts';
 import { teams } from '../users.ts';
 import type { DockerContainer } from '../world.ts';
 import { type Kinds, kindsByStack } from './carry-over.ts';
@@ -140,6 +140,7 @@ async function readStacks(admin: Client, add: Add): Promise<Inventory['stacks']>
     const variables = source?.variables ?? [];
     add(`${name} variable`, variables.find((each) => each.name === 'MODE')?.value);
     add(`${name} password`, variables.find((each) => each.name === 'TOKEN')?.value);
+    add(`${name} file-variable`, variables.find((each) => each.name === FILE_VARIABLE)?.value);
     add(`${name} pending-variable`, variables.some(({ isPending }) => isPending) || undefined);
     if (stack.git === undefined) continue;
     const git = await admin.get('getGitStack', { params });

@@ -1,5 +1,5 @@
 import { stackPlanLines } from '../../../agent/cli/view/stacks.ts';
-import type { ApiResponse } from '../../../protocol/api-client.ts';
+import type { ApiBody, ApiResponse } from '../../../protocol/api-client.ts';
 import { type Facts, keysOf } from './inventory.ts';
 import { describe, type Period, type SentRequest } from './period.ts';
 
@@ -25,9 +25,26 @@ export function checkPlan(period: Period, only: SentRequest): void {
   run.journal.count(`plan of ${kind} compared`);
   for (const compare of route === 'renameStack' ? [compareRenamed] : [compareApps, compareNames, compareVolumes])
     compare(period, plan, report);
+  if (route === 'deployStack') compareEnvFile(period, request.body as ApiBody<'deployStack'>, plan, report);
   // Previews come and go by themselves.
   for (const key of keysOf(after.facts, 'mesh temporary-stack *'))
     if (!before.facts.has(key) && !key.includes('-pr-')) report('leaves a stack', key);
+}
+
+/** A variable follows the env file of a deploy, and the plan asks before it deletes one. Without the file, it stays. */
+function compareEnvFile(
+  { subject: stack, before, after, run }: Period,
+  { compose: { files } = {} }: ApiBody<'deployStack'>,
+  { risks = [] }: Plan,
+  report: Report,
+): void {
+  if (files === undefined) return;
+  const [old, now] = [before, after].map(({ facts }) => facts.get(`${stack} file-variable`));
+  const text = files['.env'];
+  if (now !== (text === undefined ? old : text.split('=')[1])) report('does not follow its env file', `it has ${now}`);
+  if (old === undefined || now !== undefined) return;
+  run.journal.count('variable deleted from its env file');
+  if (!risks.some(({ kind }) => kind === 'variable-deleted')) report('deletes a variable without asking', old);
 }
 
 const withoutCodes = (key: string, value: unknown) => (key.startsWith('coded') ? undefined : value);

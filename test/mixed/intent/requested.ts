@@ -12,7 +12,7 @@ import { changesByRule } from './retention.ts';
 /** These follow from other facts, or other invariants explain their changes. Only plans are compared with them. */
 const DERIVED = [
   '*',
-  '* pending-variable',
+  '* pending-variable|file-variable',
   '* app * runs version',
   '* app * route * urls',
   '* volume * copy',

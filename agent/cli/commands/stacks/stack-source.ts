@@ -5,7 +5,7 @@ import {
   type ApplyFlags,
   type ComposeFlags,
   profileOption,
-  readVariables,
+  readEnvFile,
   routeOption,
   type SettingsFlags,
   settingsOf,
@@ -37,7 +37,7 @@ const promote: Handler<ApplyFlags & ComposeFlags & SettingsFlags & { readonly de
     promote: { from: nameOf(args), ...(deploy && { deploy }) },
     compose: {
       ...settingsOf(flags, session.io.env),
-      ...(await readVariables(session, envFile)),
+      ...(await readEnvFile(session, envFile)),
       ...(file && { composeFiles: [...file] }),
     },
   });

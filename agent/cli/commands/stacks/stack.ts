@@ -9,7 +9,7 @@ import { fetchLastBackup } from '../../client/backups.ts';
 import type { CommandModule, Handle, Handler } from '../../command-module.ts';
 import { positionals } from '../../command-module.ts';
 import type { ConfigFlags, StackDeployFlags } from '../../flags/stack.ts';
-import { readVariables, settingsOf, withComposeFlags, withStackDeployFlags } from '../../flags/stack.ts';
+import { readEnvFile, settingsOf, withComposeFlags, withStackDeployFlags } from '../../flags/stack.ts';
 import type { GitDeployFlags } from '../../flags/stack-git.ts';
 import { GIT_FLAGS, GIT_HELP, withGitFlags } from '../../flags/stack-git.ts';
 import { parseName } from '../../parse/values.ts';
@@ -75,7 +75,7 @@ const deployNamed: Handler<GitDeployFlags & { readonly template?: string }> = as
 
 /** Runs `shoal stack deploy --template`. It sends no file or variable of this machine that a flag does not name. */
 async function deployTemplate(session: Session, flags: StackDeployFlags, stack: string, given: string) {
-  const compose = { ...settingsOf(flags, session.io.env), ...(await readVariables(session, flags.envFile)) };
+  const compose = { ...settingsOf(flags, session.io.env), ...(await readEnvFile(session, flags.envFile)) };
   const template = await chooseTemplate(session, given, (await installedTemplateOf(session, stack))?.id);
   await offerUndelete(session, flags, stack);
   session.info(`using template ${template.id}`);
@@ -92,6 +92,7 @@ const UP_HELP: ShortHelp = {
     route: "Serve an app's port over HTTPS",
     env: 'Store a variable: NAME=VALUE',
     'env-file': 'File of variables, instead of .env',
+    'add-postgres': 'Create and link a PostgreSQL database',
     prune: 'Remove apps that the files no longer have',
     'dry-run': 'Show the plan without deploying',
   },
@@ -124,7 +125,9 @@ function addStack(program: Command, handle: Handle): void {
           named('deploy', 'Create or update a stack from Compose files, a git repository or a template'),
           DEPLOY_HELP,
         ),
-      ).addOption(templateOption('Install this template, or its current version').conflicts([...GIT_FLAGS])),
+      ).addOption(
+        templateOption('Install this template, or its current version').conflicts([...GIT_FLAGS, 'addPostgres']),
+      ),
     ),
     deployNamed,
   );

@@ -118,7 +118,7 @@ async function filesOutcome(
 
 /** Saves the variables and options of a stack that has no files yet. */
 async function savedOutcome(stack: string, settings: StackSettings, mesh: Mesh): Promise<Outcome> {
-  const { set = {}, ...others } = settings;
+  const { set = {}, isEnvFile: _, ...others } = settings;
   const stored = Object.keys(set).length > 0 ? await mesh.find('getStackValues', { params: { stack } }) : undefined;
   const isStored = (name: string) =>
     stored?.variables.some((each) => each.name === name && (each.isSecret || each.value === set[name]));

@@ -15,6 +15,7 @@ import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { declaredDocumentOf, type ForeignOrigin, type StoredSource } from '../core/change-set.ts';
 import { notice } from '../core/draft.ts';
 import { containerImagesOf, type ImagePin, pinsOf } from '../core/image-pins.ts';
+import { variableRisks } from '../core/review/variable-risks.ts';
 import { suggestRoute } from '../core/suggest-route.ts';
 import type { StacksDeps } from '../deps.ts';
 import { withListings } from '../directories.ts';
@@ -78,7 +79,7 @@ export async function loadRequest(
     source: { ...pinned.source, foreign: foreignOriginOf(given, stored, source) },
     notices: [...notices, ...pinned.notices],
     facts,
-    risks: loaded.risks,
+    risks: [...(loaded.risks ?? []), ...variableRisks(loaded.deletedVariables)],
     readDirectory,
     document: await withListings(document, request.compose?.directories ?? [], readDirectory),
     settingsId: saved.id ?? '',

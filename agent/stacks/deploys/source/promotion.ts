@@ -57,7 +57,7 @@ function withStandIns(target: StackSource, { source }: Origin, { set = {} }: Com
   });
   // If an env file was renamed, its names get the values of the target's old one.
   const variables = target.variables.map((each) =>
-    each.origin === 'file' && listed.has(each.name) ? { ...each, isKeepable: true } : each,
+    each.origin === 'file' && listed.has(each.name) ? ({ ...each, origin: 'kept', isKeepable: true } as const) : each,
   );
   const isSet = (name: string) => target.variables.some((each) => each.name === name && each.origin !== 'unset');
   const tags = source.variables.flatMap(({ name, value, isImageOnly, isSecret }) =>

@@ -7,7 +7,7 @@ import {
   checkSettings,
   combineSettings,
   isNamedBy,
-  withoutVariables,
+  withoutValuesOf,
 } from '../../../../protocol/compose/source/settings.ts';
 import { hasFiles } from '../../../../protocol/compose/source/stack-source.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
@@ -139,7 +139,7 @@ export class StackLoader {
       stored.files.flatMap((file) => (file.holds === 'secret' && file.contentBase64) || []),
     );
     const files = stored.files.map((each) => {
-      const { contentBase64, isSealed: _sealed, isOfService: _ofApp, ...file } = withoutVariables(each, secrets);
+      const { contentBase64, isSealed: _sealed, isOfService: _ofApp, ...file } = withoutValuesOf(each, secrets);
       const isShown = file.holds === undefined ? level !== 'names' : file.holds === level;
       // A comment can repeat a secret, and a link can give its file another name.
       const isCopy = file.holds

@@ -1,16 +1,17 @@
 import { noticeOf } from '../../../../protocol/compose/notices.ts';
+import type { CheckedSettings } from '../../../../protocol/compose/source/settings.ts';
 import {
   EMPTY_SOURCE,
   hasFiles,
   type StackSource,
   type StoredVariable,
 } from '../../../../protocol/compose/source/stack-source.ts';
+import { asKept } from '../../../../protocol/compose/source/variables.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
-import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { type StackId, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
@@ -87,7 +88,7 @@ export function sourceAfterRollback(old: StoredSource | undefined, current: Stac
     if (names.has(variable.name) || variable.value === undefined) return [];
     // With `env_file: .env`, the next deploy would undo the rollback.
     const origin = old.passesAll && variable.origin === 'set' ? ('kept' as const) : variable.origin;
-    return { ...variable, origin, isUsed: false };
+    return asKept({ ...variable, origin, isUsed: false });
   });
   return { ...old, variables: [...restored, ...newer].sort((a, b) => (a.name < b.name ? -1 : 1)) };
 }
@@ -100,7 +101,7 @@ export function reportRestored({ variables }: StackSource, current: StackSource)
 }
 
 /** Saved settings. Those of a deleted stack have the variables that the data in its volumes may need. */
-type Saved = StackSettings & { readonly keptVariables?: readonly StoredVariable[] };
+type Saved = CheckedSettings & { readonly keptVariables?: readonly StoredVariable[] };
 
 /** Kept variables must fit in one record. Passwords are short, so the longest values are left out. */
 const KEPT_LENGTH_MAX = limits.recordBytes / 8;
@@ -116,10 +117,7 @@ export function keptVariableWrites(deps: StacksDeps, stack: string, hasData: boo
     // The addresses of a template follow the routes of its next deploy.
     .filter(({ name, value, isUsed }) => isUsed && value && value !== source.template?.derived[name])
     .filter(({ origin, isKeepable }) => origin !== 'file' || isKeepable)
-    .map(
-      ({ fileValue: _, origin, ...variable }) =>
-        ({ ...variable, origin: origin === 'file' ? 'kept' : origin }) as const,
-    )
+    .map(({ fileValue: _, ...variable }) => asKept(variable))
     .sort((a, b) => (a.value?.length ?? 0) - (b.value?.length ?? 0))
     .filter((variable) => {
       length += JSON.stringify(variable).length;

@@ -17,20 +17,31 @@ export type Linking = ReadonlySignal<ResourceState<LinkResult>>;
  * Asks the agent to link a new database once it has started. The agent does so even if this tab is closed by then.
  * An earlier link would restart the apps without a database, and would block their containers if the database failed.
  */
-export function linkWhenReady(database: DatabaseId, link: LinkRequest): Linking {
-  const result = signal<ResourceState<LinkResult>>({ value: undefined, problem: undefined });
+export async function linkOnceRunning(database: DatabaseId, link: LinkRequest): Promise<LinkResult> {
   const request = { params: paramsOf(database), body: { ...link, wait: true }, timeoutMs: TIMEOUT_MS };
-  async function attempt(number: number): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
     try {
-      result.value = { value: await call('linkDatabase', request), problem: undefined };
+      const result = await call('linkDatabase', request);
       refresh('listDatabaseLinks');
+      return result;
     } catch (error) {
-      const problem = problemOf(error);
       // A restarted agent has forgotten the request. Repeating it changes nothing otherwise.
-      if (problem.retryable && number < ATTEMPTS_MAX) setTimeout(attempt, RETRY_MS, number + 1);
-      else result.value = { value: undefined, problem };
+      if (!problemOf(error).retryable || attempt === ATTEMPTS_MAX) throw error;
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
   }
-  void attempt(1);
+}
+
+/** Like {@link linkOnceRunning}, for a screen that opens meanwhile. */
+export function linkWhenReady(database: DatabaseId, link: LinkRequest): Linking {
+  const result = signal<ResourceState<LinkResult>>({ value: undefined, problem: undefined });
+  linkOnceRunning(database, link).then(
+    (value) => {
+      result.value = { value, problem: undefined };
+    },
+    (error: unknown) => {
+      result.value = { value: undefined, problem: problemOf(error) };
+    },
+  );
   return result;
 }

@@ -46,6 +46,8 @@ export interface StackDraft extends DraftFiles {
   readonly kind: 'git' | 'compose';
   /** Adds the route that the plan suggests. */
   readonly wantsUrl: boolean;
+  /** Creates and links a database before the deploy. */
+  readonly wantsPostgres?: boolean;
   /** Deploys the head of the branch. Otherwise a git stack keeps its commit. */
   readonly wantsHead?: boolean;
   readonly stored: StoredStack;

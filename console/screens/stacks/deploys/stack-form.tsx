@@ -31,6 +31,7 @@ import {
   type StackDraft,
 } from './stack-draft.ts';
 import { ComposeFields, FileFields, OptionFields, VariablesField } from './stack-fields.tsx';
+import { usePostgresOffer } from './use-postgres-offer.tsx';
 
 /** The input by stack name, so that it survives a failed deploy or a visit to another screen. */
 const drafts = new DraftStore<StackDraft>();
@@ -119,12 +120,14 @@ function Form({ initial, suggest }: { readonly initial: StackDraft; readonly sug
       const isSuggested = isNew && change.name === undefined && ['', nameOf(before)].includes(before.name);
       return isSuggested ? { ...after, name: nameOf(after) ?? '' } : after;
     });
+  const postgres = usePostgresOffer({ draft, onChange });
   const launch = useLaunch({
     input: draft,
     newName: isNew ? name : undefined,
     isFirst,
     isValid: isValid(draft),
     action: needsKey(draft) ? buildText('generateKey') : undefined,
+    addDatabase: postgres.prepare,
     async load() {
       if (needsKey(draft)) return void onChange(await generateKey(draft));
       return reviewDraft(draft).catch((error: unknown) => {
@@ -181,8 +184,9 @@ function Form({ initial, suggest }: { readonly initial: StackDraft; readonly sug
         )}
         <StackNameField name={name} isNew={isNew} onText={(text) => onChange({ name: text })} />
         {isFromGit(draft) && hasLogin && <LoginFields {...props} />}
+        {postgres.fieldOf(review)}
         <MissingVariables
-          names={review?.git?.missingVariables ?? review?.plan.unsetVariables ?? []}
+          names={postgres.missingOf(review)}
           values={draft.values}
           canUnset={!isFirst}
           onChange={(values) => onChange({ values })}

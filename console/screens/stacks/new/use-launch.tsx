@@ -29,6 +29,8 @@ interface LaunchOptions {
   /** The label of the only button, while `load` prepares something and returns no plan. */
   readonly action?: string | undefined;
   readonly load: () => Promise<Review | undefined>;
+  /** Runs when the user selects Deploy, never for a plan alone. If it returns true, the input is planned again. */
+  readonly addDatabase?: ((review: Review) => Promise<boolean>) | undefined;
   /** Is called once the deploy has started. It may return the link to the form in which the user can retry it. */
   readonly onStart: () => string | undefined;
 }
@@ -45,14 +47,14 @@ const needsReview = (review: Review): boolean =>
   hasNotice(review.plan, 'loader.unset-variable');
 
 /** Plans and deploys the input of a stack's form, and opens its progress. Render `footer` at the end of the form. */
-export function useLaunch({ input, newName, isFirst, isValid, action, load, onStart }: LaunchOptions) {
+export function useLaunch({ input, newName, isFirst, isValid, action, load, addDatabase, onStart }: LaunchOptions) {
   const [result, setResult] = useState<{ input: unknown; review?: Review | undefined; problem?: Problem }>();
-  const [busy, setBusy] = useState<'planning' | 'starting'>();
+  const [busy, setBusy] = useState<'planning' | 'addingDatabase' | 'starting'>();
   const isTaken = useStacks().value?.some((stack) => stack.name === newName && isDeployedFromSource(stack)) ?? false;
   const { review, problem } = result ?? {};
   // An outdated plan stays visible, so that the user can work through its errors.
   const isOutdated = result?.input !== input;
-  const ready = !isOutdated && review !== undefined && isDeployable(review) ? review : undefined;
+  const ready = !isOutdated && !addDatabase && review !== undefined && isDeployable(review) ? review : undefined;
   const { isConfirmed, acceptedRisks, field } = usePlanConfirmation(ready?.plan);
   const buttons = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
@@ -72,14 +74,18 @@ export function useLaunch({ input, newName, isFirst, isValid, action, load, onSt
     startedDeploys.save(link, { notices: planRemarks(planned.plan), retryLink: onStart() });
     goTo(link);
   };
-  const plan = async (mayStart: boolean): Promise<void> => {
+  const plan = async (isDeploy: boolean): Promise<void> => {
     await checkName();
-    const planned = await load();
-    if (mayStart && planned && !needsReview(planned)) await start(planned, []);
+    let planned = await load();
+    if (isDeploy && planned && addDatabase) {
+      setBusy('addingDatabase');
+      if (await addDatabase(planned)) planned = await load();
+    }
+    if (isDeploy && isFirst && planned && !needsReview(planned)) await start(planned, []);
     else setResult({ input, review: planned });
   };
   const canPlan = busy === undefined && isValid && !isTaken;
-  const canDeploy = canPlan && (ready ? isConfirmed : isFirst || action !== undefined);
+  const canDeploy = canPlan && (ready ? isConfirmed : isFirst || (action ?? addDatabase) !== undefined);
   const run = (work: () => Promise<void>) => (event: Event) => {
     event.preventDefault();
     setBusy('planning');
@@ -87,7 +93,7 @@ export function useLaunch({ input, newName, isFirst, isValid, action, load, onSt
       .catch((error: unknown) => setResult({ input, problem: newName ? problemOfNew(error) : problemOf(error) }))
       .finally(() => setBusy(undefined));
   };
-  const deploy = run(() => (ready ? start(ready, acceptedRisks) : plan(isFirst)));
+  const deploy = run(() => (ready ? start(ready, acceptedRisks) : plan(true)));
   const replaced = newName && review ? existingApps(review.plan) : [];
   const footer = (
     <>

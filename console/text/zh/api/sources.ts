@@ -39,7 +39,12 @@ export const sources = {
   'sources.replaces-set': '此次部署的环境变量替换了 {names} 的已存储值。',
   'sources.file-applies': '环境文件中的值替换了 {names} 的已存储值。',
   'sources.value-kept':
-    '以下变量已不在环境文件中，因此保留已存储的值：{names}；要移除，请运行：shoal stack env rm {stack} NAME',
+    '此次部署不读取环境文件，因此保留已存储的值：{names}；要移除，请运行：shoal stack env rm {stack} NAME',
+  'sources.deleted-default': '{name} 已从环境文件中删除，因此使用 {place} 中的默认值：{value}',
+  'sources.deleted-hidden-default': '{name} 已从环境文件中删除，因此使用 {place} 中的默认值。',
+  'sources.deleted-empty': '{name} 已从环境文件中删除，因此它在 {place} 中为空字符串。',
+  'sources.deleted-unset': '{name} 已从环境文件中删除，因此它在 {place} 中未设置。',
+  'sources.deleted-other-file': '{name} 已从环境文件中删除，因此使用另一个环境文件中的值。',
   'sources.default-applies': '{names} 已没有值，因此使用 Compose 文件中的默认值；没有默认值则为空字符串。',
   'sources.unused': '{names} 已存储，但没有应用使用；请在服务的 environment 中引用该变量，或为服务添加 env_file: .env',
   'sources.values-restored': '{names} 将恢复为之前的值；如果当时没有值，则使用默认值；之后的部署也将沿用。',

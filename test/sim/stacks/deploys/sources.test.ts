@@ -63,16 +63,17 @@ it('counts a mounted file once towards the size of a deploy', async () => {
   expect(readFileSync(`${folder}/large/stacks/large/conf/b`).equals(files['conf/b'])).toBe(true);
 });
 
-it('keeps a value until it is removed, and says which one applies', async () => {
-  const up = (text: string, env = {}) => cli('stack deploy order', { files: { ...withA, '.env': text }, env });
+it('says which value applies', async () => {
+  const up = (text: string, env = {}) => cli('stack deploy order --yes', { files: { ...withA, '.env': text }, env });
   const steps: [() => Promise<string>, string, string | undefined][] = [
     [() => up('A=file'), 'create', 'file'],
-    [() => up(''), 'No longer in an env file', 'file'],
+    [() => up(''), 'A was deleted from its env file', 'default'],
     [() => up('A=file', { A: 'shell' }), 'hides the one in an env file', 'shell'],
     [() => up('A=file', { A: '' }), 'Empty in this deploy', 'shell'],
     [() => up('A=edited'), 'env file replaces', 'edited'],
     [() => cli('stack deploy order', { files: { ...composeOf(''), '.env': '' } }), 'update', undefined],
-    [() => up(''), 'update', 'edited'],
+    [() => up(''), 'update', 'default'],
+    [() => up('A=back'), 'update', 'back'],
     [() => up('A='), 'No value is left for A', 'default'],
     [() => cli('stack env set order A=set'), 'update', 'set'],
     [() => up('A=again'), 'hides the one in an env file', 'set'],
@@ -149,7 +150,7 @@ it('shows values only to developers who ask, and secrets to nobody', async () =>
   expect(await reads()).toBe(false);
   await cli(`export --stack private --with-values -o ${folder}/private`);
   expect(await reads()).toBe(true);
-  expect(readFileSync(`${folder}/private/stacks/private/.env`, 'utf8')).toBe('A=visible');
+  expect(readFileSync(`${folder}/private/stacks/private/.env`, 'utf8')).toBe('B\nA=visible\nD');
   expect(
     (await cli('export --stack private --with-values')) + (await cli('stack env ls private --with-values --json')),
   ).not.toContain('hunter');

@@ -26,7 +26,15 @@ const flag = Type.Optional(Type.Boolean());
 const Source = Type.Object({
   root: Type.Optional(path),
   files: list(Type.Object({ ...SourceFile.properties, isSealed: flag, isOfService: flag })),
-  variables: list(Type.Object({ ...StackVariable.properties, isSealed: flag, isKeepable: flag, isImageOnly: flag })),
+  variables: list(
+    Type.Object({
+      ...StackVariable.properties,
+      isSealed: flag,
+      isKeepable: flag,
+      isOfEnvFile: flag,
+      isImageOnly: flag,
+    }),
+  ),
   composeFiles: list(path),
   envFiles: list(path),
   profiles: list(path),

@@ -1,0 +1,74 @@
+import type { Database } from '../schemas/data/database.ts';
+import type { StackNotice } from '../schemas/stacks/stack-document.ts';
+import { linkVariables } from './link-variables.ts';
+
+// The CLI and the console offer "Add PostgreSQL" before a stack's first deploy, and when its files need a connection string that they
+// do not get. It creates a database in the stack and links it, and the deploy is then planned again.
+
+/** The usual names of a connection string for PostgreSQL. */
+const CONNECTION_VARIABLE = /^(DATABASE|DB|PG|POSTGRES(QL)?)_(URL|URI|DSN|CONNECTION_STRING)$/;
+const DATABASE_IMAGE = /(^|\/)(postgres|postgresql|postgis|pgvector|timescaledb|mysql|mariadb|mongo)([:@]|$)/;
+
+/** What a client has learned from the files of a deploy. */
+export interface OfferFacts {
+  /** Whether the stack runs no deploy yet. */
+  readonly isFirst: boolean;
+  readonly linkedVariables: readonly string[];
+  readonly unsetVariables: readonly string[];
+  readonly notices: readonly StackNotice[];
+  /** The images of the stack's services. */
+  readonly images: readonly string[];
+}
+
+export interface PostgresOffer {
+  /** The variable that gets the connection string. */
+  readonly env: string;
+  /** Whether the files use that variable, and it has no value. */
+  readonly isMissing: boolean;
+  /** Whether a client offers the database. A user can also ask for it without an offer. */
+  readonly isOffered: boolean;
+  /** Whether the files have errors that no database can correct. No database is created for such a deploy. */
+  readonly isBlocked: boolean;
+}
+
+/** Decides whether to offer a database, and under which variable. */
+export function postgresOfferOf({
+  isFirst,
+  linkedVariables,
+  unsetVariables,
+  notices,
+  images,
+}: OfferFacts): PostgresOffer {
+  const candidates = unsetVariables.filter((name) => CONNECTION_VARIABLE.test(name) && !linkedVariables.includes(name));
+  // The loader reports a variable only if it has no default.
+  const missing = candidates.find((name) => notices.some(({ codedDetail }) => codedDetail?.params.name === name));
+  const hasDatabase =
+    linkedVariables.some((name) => CONNECTION_VARIABLE.test(name)) ||
+    images.some((image) => DATABASE_IMAGE.test(image));
+  const isMissing = missing !== undefined;
+  const isBlocked = !isMissing && notices.some(({ level }) => level === 'error');
+  return {
+    env: missing ?? candidates[0] ?? linkVariables.postgres,
+    isMissing,
+    isOffered: isMissing || (isFirst && !hasDatabase && !isBlocked),
+    isBlocked,
+  };
+}
+
+/**
+ * Chooses the database to link. One that the stack has is used again, so that a second attempt creates no second database.
+ *
+ * @param apps the names of the stack's apps and services
+ */
+export function choosePostgres(
+  databases: readonly Pick<Database, 'name' | 'engine' | 'status'>[],
+  apps: readonly string[],
+): { readonly name: string; readonly isNew: boolean } {
+  const existing = databases.find(({ engine, status }) => engine === 'postgres' && status !== 'removed');
+  if (existing) return { name: existing.name, isNew: false };
+  // Creating a removed database again starts it with the data that it has kept.
+  const taken = [...apps, ...databases.flatMap(({ name, engine }) => (engine === 'postgres' ? [] : name))];
+  let name = 'postgres';
+  for (let count = 2; taken.includes(name); count++) name = `postgres-${count}`;
+  return { name, isNew: true };
+}
