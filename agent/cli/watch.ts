@@ -162,7 +162,7 @@ function reportOutcome(session: Session, operation: Operation, isCancelExpected 
   if (operation.state === 'succeeded') {
     const skipped = (isAppOperation(operation) && operation.skipped) || [];
     for (const host of skipped) session.info(session.paint('busy', `warning: skipped ${skippedText(host)}`));
-    session.info(session.paint('good', `${operationTitle(operation)}: done`));
+    session.info(session.paint('good', `${operationTitle(operation)}: succeeded`));
     for (const { detail } of operation.warnings ?? [])
       session.info(session.paint('busy', `warning: ${printableLine(detail)}`));
     if (isAppOperation(operation) && operation.runId !== undefined) {

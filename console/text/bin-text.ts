@@ -10,7 +10,7 @@ const en = {
   inBin: 'Stack {name} is in the bin until {date}.',
   undelete: 'Undelete',
   undeleteTitle: 'Undelete {name}?',
-  undeleteDescription: 'Starts the stack again as it was, with its data, variables, domains and history.',
+  undeleteDescription: 'Starts the stack again as it was, with its data, variables, routes and history.',
   beyondGrants:
     'While a stack is in the bin, you can open its apps to undeploy them, suspend their schedules or delete their routes.',
   takenRoutes: 'These routes are left out, because another stack has taken their address: {routes}',
@@ -34,7 +34,7 @@ const zh: typeof en = {
   inBin: '堆栈 {name} 在回收站中，保留至 {date}。',
   undelete: '恢复',
   undeleteTitle: '恢复 {name}？',
-  undeleteDescription: '按原样重新启动堆栈，包括其数据、变量、域名和历史记录。',
+  undeleteDescription: '按原样重新启动堆栈，包括其数据、变量、路由和历史记录。',
   beyondGrants: '堆栈在回收站中时，您仍可以打开其应用，将其下线、暂停计划或删除路由。',
   takenRoutes: '以下路由的地址已被其他堆栈占用，不会恢复：{routes}',
   moveDescription: '停止堆栈并将其移入回收站。7 天内可以恢复。之后堆栈及其构建的镜像会被删除。',

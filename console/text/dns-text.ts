@@ -14,8 +14,8 @@ const texts = {
     zh: '如果此 DNS 区域由网格托管，将查询父区域的服务器和每台名称服务器。对于服务商，则显示上次更新的结果。',
   },
   lost: {
-    en: 'This host is a name server of {name}. Afterwards, edit the DNS zone under Settings > Domain and ingress, and update the records at your registrar.',
-    zh: '此主机是 {name} 的名称服务器。之后请在“设置 > 域名与入口”中编辑该 DNS 区域，并更新注册商处的记录。',
+    en: 'This host is a name server of {name}. Afterwards, edit the DNS zone under Network > Domains, and update the records at your registrar.',
+    zh: '此主机是 {name} 的名称服务器。之后请在“网络 > 域名”中编辑该 DNS 区域，并更新注册商处的记录。',
   },
 };
 

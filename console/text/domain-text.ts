@@ -2,9 +2,9 @@ import { fill } from './messages.ts';
 import { language } from './text.ts';
 
 const en = {
-  title: 'Domains',
-  none: 'No domains',
-  noneDescription: 'Add a domain to give an app a URL with HTTPS. No deploy is needed.',
+  title: 'Routes',
+  none: 'No routes',
+  noneDescription: 'Add a route to serve an app at a domain with HTTPS, or on a port. No deploy is needed.',
   setup: 'DNS and certificate',
   target: '{app}, port {port}',
   listens: 'Detected: {ports}',
@@ -36,9 +36,9 @@ const en = {
 };
 
 const zh: Readonly<Record<keyof typeof en, string>> = {
-  title: '域名',
-  none: '没有域名',
-  noneDescription: '添加域名，为应用提供 HTTPS 地址。无需重新部署。',
+  title: '路由',
+  none: '没有路由',
+  noneDescription: '添加路由，通过域名（HTTPS）或端口访问应用。无需重新部署。',
   setup: 'DNS 与证书',
   target: '{app}，端口 {port}',
   listens: '已检测到：{ports}',
@@ -69,6 +69,6 @@ const zh: Readonly<Record<keyof typeof en, string>> = {
   retryOrdersHint: 'Shoal 会立即重新申请，而不等待下一次尝试。',
 };
 
-/** Works like `t`, for the domains of apps and stacks. */
+/** Works like `t`, for the routes of apps and stacks, and their domains. */
 export const domainText = (key: keyof typeof en, values: Readonly<Record<string, string | number>> = {}): string =>
   fill({ en, zh }[language.value][key], values);

@@ -26,7 +26,7 @@ export const enStacks = {
   'level.error': 'Error',
   'level.note': 'Note',
   'level.warning': 'Warning',
-  liveValue: 'Live',
+  liveValue: 'Current',
   merge: 'Merge into the Compose file',
   never: 'never',
   noApps: 'No apps',

@@ -36,7 +36,7 @@ export const dns = {
   'dns.zone-overlaps':
     '{zone} overlaps the DNS zone {other}, which the mesh already has. Use that DNS zone, or remove it with: shoal dns rm {other}',
   'dns.too-few-hosts':
-    'A DNS zone needs two name servers, and {count} {count|host is|hosts are} suitable. A name server must be alive, not drained, not behind NAT, and have no container that publishes port 53. Add a host with: shoal host add',
+    'A DNS zone needs two name servers, and {count} {count|host is|hosts are} suitable. A name server must be healthy, not drained, not behind NAT, and have no container that publishes port 53. Add a host with: shoal host add',
   'dns.too-few-named': 'A DNS zone needs at least two name servers. Name two different hosts.',
   'dns.host-not-found': 'No single host matches "{host}". List the hosts with: shoal host ls',
   'dns.host-behind-nat': '{host} is behind NAT, so resolvers cannot reach it. Choose another host.',
@@ -67,7 +67,7 @@ export const dns = {
     'The name server {name} ({host}) is behind NAT. Choose a replacement with: shoal dns set {zone}',
   'dns.server-down': 'The name server {name} ({host}) is down. Resolvers use the others until it returns.',
   'dns.too-few-alive':
-    'Only {count} of its {total} name servers {count|is|are} alive. Without any, its names stop resolving. Start {hosts}, or choose other hosts with: shoal dns set {zone} --name-server HOST',
+    'Only {count} of its {total} name servers {count|is|are} healthy. Without any, its names stop resolving. Start {hosts}, or choose other hosts with: shoal dns set {zone} --name-server HOST',
   'dns.private-addresses':
     '{hosts} {hosts|has a private address|have private addresses}, which resolvers and visitors on the internet cannot use. Visitors get private addresses only if no ingress host has a public one. If a host has a public address, set SHOAL_PUBLIC_ADDRESS in its /etc/shoal/env and restart its agent.',
 } as const;

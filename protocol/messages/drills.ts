@@ -14,7 +14,7 @@ export const drills = {
   'drills.missed':
     'The drill of stack {stack} that was due at {at} did not start in time. Check it with: shoal backup drill {stack} --history',
   'drills.leftover':
-    'A drill or table restore of stack {stack} has not been able to remove its copy. Shoal keeps trying. Check that all hosts are up with: shoal host ls',
+    'A drill or table restore of stack {stack} has not been able to remove its copy. Shoal keeps trying. Check that all hosts are healthy with: shoal host ls',
   'drills.event-started': 'Drill of stack {stack} requested',
   'drills.no-backup': 'Stack "{stack}" has no such backup. Take one with: shoal backup create {stack}',
   'drills.waiting': 'waiting for other drills to end',

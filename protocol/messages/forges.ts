@@ -18,7 +18,8 @@ export const forges = {
     'Stack "{stack}" calls its forge with this secret. First run: shoal stack forge {stack} --reset',
   'forges.deploying': 'Building and deploying.',
   'forges.deployed': 'Deploy {number} of stack "{stack}" has succeeded.',
-  'forges.deployed-with-warnings': 'Deployed with {count} {count|warning|warnings}. See: shoal stack show {stack}',
+  'forges.deployed-with-warnings':
+    'The deploy has succeeded with {count} {count|warning|warnings}. See: shoal stack show {stack}',
   'forges.preview-ready': 'The preview is at {url}',
   'forges.waiting': 'Waiting for a member to confirm the plan. See: shoal stack show {stack}',
   'forges.build-failed': 'The build of {services} failed. See: shoal stack show {stack}',

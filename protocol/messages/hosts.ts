@@ -64,7 +64,7 @@ export const hosts = {
   'hosts.event-cluster-set': 'Cluster {cluster} was saved',
   'hosts.event-token-created': 'A join token for {count} {count|host|hosts} was created',
   'hosts.event-token-revoked': 'Join token {id} was revoked',
-  'hosts.event-alive': '{host} is alive',
+  'hosts.event-alive': '{host} is reachable',
   'hosts.event-dead': '{host} is dead',
   'hosts.event-left': '{host} shut down',
   'hosts.event-isolated': '{host} lost contact with most hosts. It will not reschedule containers while it is isolated',

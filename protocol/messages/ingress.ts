@@ -75,7 +75,7 @@ export const ingress = {
     "{from} cannot reach the routes of {host} at {address}, on TCP {ports|port|ports} {ports}. Allow {ports|it|them} in your cloud's firewall and on {host}, for example with 'ufw allow {port}/tcp' or 'firewall-cmd --add-port={port}/tcp' with and without --permanent. If you restrict access on purpose, allow the mesh's hosts too",
   'ingress.probe-partial': 'Not all route ports of {host} were checked from another host: {count} skipped',
   'ingress.probe-alone':
-    'The firewall of {host} was not checked, because no other host is alive. Try TCP {ports|port|ports} {ports} from another machine',
+    'The firewall of {host} was not checked, because no other host is reachable. Try TCP {ports|port|ports} {ports} from another machine',
   'ingress.probe-no-response':
     'The firewall of {host} was not checked, because the hosts that were asked did not respond. Try TCP {ports|port|ports} {ports} from another machine',
   'ingress.probe-ipv4-only':

@@ -27,7 +27,7 @@ export const mesh = {
   'mesh.host-failed': '{host} failed while {activity}: {reason}',
   'mesh.handler-failed': "The host failed to handle the request. See its agent's log.",
   'mesh.not-connected':
-    'The host is behind NAT and has not connected to this one. Check that it is running and online.',
+    'The host is behind NAT and has not connected to this one. Check that it is running and has a network connection.',
   'mesh.no-address': 'The host has no known address.',
   'mesh.dial-failed': "Cannot connect to any of the host's addresses.",
   'mesh.link-rejected': 'The host rejected the gossip stream.',

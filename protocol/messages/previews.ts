@@ -35,7 +35,7 @@ export const previews = {
   'previews.limit-reached':
     'The limit of {max} {max|preview|previews} is reached. This one starts when another is removed.',
   'previews.removed': 'The preview has expired or was removed. The next push creates it again.',
-  'previews.no-deploy': 'Previews start after the first successful deploy of "{stack}".',
+  'previews.no-deploy': 'Previews start once a deploy of "{stack}" has succeeded.',
   'previews.partial':
     'Only the {max} pull requests and {forks} unapproved forks that were updated last are listed. You can still approve others by their number.',
   'previews.copy-needs-admin': "Only a team admin can give previews a copy of the stack's data. Ask one to turn it on.",

@@ -48,7 +48,7 @@ export const problems = {
   'problems.runs-again': 'Deploy {number} runs again',
   'problems.not-rolled-back': 'The stack keeps the changes of this deploy',
   'problems.partly-deployed': 'The stack is only partly deployed',
-  'problems.nothing-deployed': 'No deploy of the stack is live',
+  'problems.nothing-deployed': 'The stack has no current deploy',
   'problems.app-runs': 'The app runs version {version}',
   'problems.fix-and-deploy': 'Correct what the error names, and deploy again',
   'problems.fix-and-push': 'Correct what the error names, and push a new commit',

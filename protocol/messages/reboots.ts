@@ -2,7 +2,7 @@
 export const reboots = {
   'reboots.offline': 'These members do not respond: {hosts}. Start them, or use shoal host reboot --skip-offline',
   'reboots.no-host':
-    'Shoal cannot reboot {hosts}. A host must be online, and install.sh must have set it up under systemd.',
+    'Shoal cannot reboot {hosts}. A host must be reachable, and install.sh must have set it up under systemd.',
   'reboots.must-wait': 'No host was rebooted. Wait for {what}, then try again.',
   'reboots.stopped':
     'Stopped at {host}: {reason}. Shoal restores its cordon state as soon as it is healthy. Later hosts were not touched.',
@@ -12,7 +12,7 @@ export const reboots = {
   'reboots.drain-undone': 'its drain was cancelled, or it was uncordoned',
   'reboots.wait-response': 'the host to respond',
   'reboots.wait-members': '{hosts} to be healthy',
-  'reboots.wait-majority': 'more members: {alive} of {total} are alive, and a reboot would leave no majority',
+  'reboots.wait-majority': 'more members: {alive} of {total} are reachable, and a reboot would leave no majority',
   'reboots.wait-mesh-upgrade': 'the upgrade of the mesh to end',
   'reboots.wait-drain': 'containers and data to move',
   'reboots.wait-job': 'the job {app} to end',

@@ -19,7 +19,7 @@ export const renames = {
     'These apps stop, and start again with their data under the new name: {apps}; they are unavailable in between.',
   'renames.restart-linked': 'These apps use a database of the stack, and they restart to get its new address: {apps}.',
   'renames.kept':
-    'Custom domains and ports stay. The Compose project is still "{project}", so images, networks and volumes keep their names.',
+    'Routes with your own domain or a port stay. The Compose project is still "{project}", so images, networks and volumes keep their names.',
   'renames.previews': 'These previews keep their names and URLs: {names}.',
   'renames.mentions':
     'In stack "{stack}", a name that changes is in: {places}; update {places|it|them} after the rename.',

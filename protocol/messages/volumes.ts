@@ -31,7 +31,7 @@ export const volumes = {
   'volumes.plugin-disconnected':
     'A replica of {app} on {host} cannot read its files, because the volume plugin {driver} has restarted. Mount them again with: shoal restart {app}',
   'volumes.plugin-nowhere':
-    'No live host has a working volume plugin {driver}. Check the hosts with: shoal volume plugin ls',
+    'No healthy host has a working volume plugin {driver}. Check the hosts with: shoal volume plugin ls',
   'volumes.plugin-failed': 'The volume plugin {driver} could not provide volume "{volume}": {reason}',
   'volumes.plugin-name-taken':
     'Docker volume "{name}" exists on this host, but does not belong to the volume plugin {driver}. Remove it.',

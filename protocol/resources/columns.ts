@@ -1,9 +1,12 @@
 import type { Field } from './fields.ts';
-import { notationOf } from './notation.ts';
+import { type Notation, notationOf } from './notation.ts';
 import type { Column, ResourceKind } from './resource.ts';
 
-/** A column whose values may have labels, as those of a choice do. */
-export type DisplayColumn = Column & Pick<Field, 'labels'>;
+/** A column as it is shown. Its values may have labels, as those of a choice do. */
+export interface DisplayColumn extends Column, Pick<Field, 'labels'> {
+  /** The field that it shows. Absent for a computed value. */
+  readonly field?: { readonly name: string; readonly type: Notation['type'] };
+}
 
 /** The words that stand for values that are not shown. The console translates them. */
 export const valueLabels = { yes: 'Yes', no: 'No', set: 'Set' } as const;
@@ -15,6 +18,7 @@ function columnOfField(name: string, field: Field): DisplayColumn {
   const isHidden = isSecret || isMultiline === true;
   return {
     label,
+    field: { name, type },
     labels: isHidden || type === 'boolean' ? valueLabels : (field.labels ?? {}),
     value(item) {
       const value = isSecret ? [item.secrets].flat().find((each) => each === name) : item[name];

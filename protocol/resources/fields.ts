@@ -19,6 +19,8 @@ interface FieldOptions<T> {
   readonly flag?: string;
   /** The label of each value of an enum. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** Marks a field that few users need. A form folds it away under "More options", unless it is in use. */
+  readonly isRare?: true;
   /** Marks a long text, such as a certificate. The CLI reads it from a file. */
   readonly isMultiline?: true;
   /** Marks a text that can contain a secret. An export and its plan treat it like the value of a variable. */

@@ -9,5 +9,6 @@ export const sourceAppsOf = ({ apps }: Stack): Stack['apps'] => apps.filter(({ i
 /** Returns one word for how a stack's last deploy ended, or for what is happening to the stack instead. */
 export function deployStatusOf({ status, lastDeploy }: Pick<Stack, 'status' | 'lastDeploy'>) {
   const isSettled = status === 'deployed' || status === 'empty';
-  return isSettled && (lastDeploy === 'failed' || lastDeploy === 'waiting') ? lastDeploy : status;
+  if (isSettled && (lastDeploy === 'failed' || lastDeploy === 'waiting')) return lastDeploy;
+  return status === 'deployed' ? 'succeeded' : status;
 }

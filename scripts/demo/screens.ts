@@ -62,7 +62,7 @@ export async function screensOf(url: string, token: string): Promise<Record<stri
     access: 'access',
     account: 'account',
     ...tabs('settings', 'settings', '?tab=', 'domains floating registries forwarding notifications backups api'),
-    'dialog-domain': 'stacks/shop/domains@Add domain|添加域名',
+    'dialog-domain': 'stacks/shop/domains@Add route|添加路由',
     'stack-import-env': 'stacks/shop/variables@Import .env|导入 .env',
     'dialog-rollback': 'stacks/shop/deploys@Roll back|回滚',
     'dialog-link': 'stacks/shop/data@Link|关联',

@@ -77,7 +77,7 @@ export async function applyPlan(
   const response = await deploy((content) =>
     api.send('deployStack', { params: { stack }, body: { ...optionsOf(flags), ...content, acceptedRisks } }),
   );
-  await followOperation(session, flags, response, `stack ${stack} deployed`, {
+  await followOperation(session, flags, response, `the deploy of stack ${stack} succeeded`, {
     extra: flags.detach ? { plan } : undefined,
   });
   if (!flags.detach && !session.options.quiet) await printUrls(session, flags, stack);

@@ -28,7 +28,7 @@ export function overrideLines(
       { title: 'OVERRIDE', cell: ({ field }) => field },
       { title: 'PLAN', cell: ({ outcome }) => (outcome === 'replaced' ? 'source wins' : outcome) },
       { title: 'SOURCE', cell: ({ from = '(not set)' }) => from },
-      { title: 'LIVE', cell: ({ to = '(removed)' }) => to },
+      { title: 'CURRENT', cell: ({ to = '(removed)' }) => to },
     ],
     overrides,
     paint,

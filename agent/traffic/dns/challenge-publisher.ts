@@ -108,7 +108,7 @@ export class ChallengePublisher implements ChallengeDnsZones {
     const zone = catalog.get(dnsZoneRecords.key({ name }))?.value;
     if (zone?.provider === 'mesh') {
       const servers = () =>
-        describeNameServers(zone, hosts()).map((each) => ({ ...each, isAlive: each.state === 'alive' }));
+        describeNameServers(zone, hosts()).map((each) => ({ ...each, isAlive: each.state === 'healthy' }));
       const problem = await this.#answered(servers, challenge, endMs, signal);
       await pause(clock, SHORT_TTL_SECONDS * 1_000, signal);
       return problem;

@@ -50,7 +50,7 @@ export async function observeDelegation(
   servers: readonly NameServer[],
   waitForStart: () => Promise<boolean>,
 ): Promise<Omit<Observation, 'from'>> {
-  const alive = servers.filter(({ state }) => state === 'alive');
+  const alive = servers.filter(({ state }) => state === 'healthy');
   const parents = closestServersOf(client, zone.slice(zone.indexOf('.') + 1)).then((names) =>
     Promise.all(names.slice(0, PARENT_SERVERS).map((name) => askParent(client, name, zone))),
   );

@@ -1,3 +1,4 @@
+import { useEffect, useState } from 'preact/hooks';
 import { limits } from '../../../protocol/limits.ts';
 import { useVolumes } from '../../screens/storage/volumes/use-volumes.ts';
 import { linkTo } from '../../store/link.ts';
@@ -7,6 +8,7 @@ import { type ResourceState, useEach, useList } from '../../store/resource.ts';
 import type { MessageKey } from '../../text/messages.ts';
 import { t } from '../../text/text.ts';
 import { linkToPage, sectionsFor } from '../sections.ts';
+import type { actionResults } from './action-results.ts';
 import type { Target } from './find-targets.ts';
 
 const nameOf = ({ name }: { readonly name: string }): string => name;
@@ -36,7 +38,16 @@ const source = <T>(
   targets: value?.map((item): Target => ({ ...describe(item), kind: t(kind) })),
 });
 
-/** Loads the pages and resources that the user can search. If one list fails to load, the others are still returned. */
+/** Loads the actions, which are not part of the first load. If that fails, as after an upgrade, the search works without them. */
+function useActionResults() {
+  const [loaded, setLoaded] = useState<{ readonly actionResults?: typeof actionResults }>();
+  useEffect(() => {
+    import('./action-results.ts').then(setLoaded, () => setLoaded({}));
+  }, []);
+  return loaded;
+}
+
+/** Loads the pages, resources and actions that the user can search. If one list fails to load, the others are still returned. */
 export function useTargets() {
   const named =
     (screen: string) =>
@@ -48,11 +59,16 @@ export function useTargets() {
   const users = useEach('listUsers', canReadMesh() ? [{ query: { limit: limits.pageItems } }] : [], {
     topics: ['members'],
   });
+  const stacks = useStacks();
+  const databases = useList('listDatabases', { topics: ['apps'], keyOf: fullNameOf });
+  const hosts = useHosts();
+  const teams = useList('listTeams', { topics: ['members'], keyOf: nameOf });
+  const actions = useActionResults();
   const sources = [
     source('nav.apps', useApps(), grouped('apps')),
-    source('nav.stacks', useStacks(), named('stacks')),
-    source('database.many', useList('listDatabases', { topics: ['apps'], keyOf: fullNameOf }), grouped('apps')),
-    source('nav.hosts', useHosts(), ({ id, name, addresses }) => ({
+    source('nav.stacks', stacks, named('stacks')),
+    source('database.many', databases, grouped('apps')),
+    source('nav.hosts', hosts, ({ id, name, addresses }) => ({
       name,
       href: linkTo(['hosts', id]),
       keywords: addresses.join(' '),
@@ -64,7 +80,7 @@ export function useTargets() {
     source('nav.volumes', useVolumes(), grouped('volumes')),
     source('nav.images', useList('listRepositories', { topics: ['images'], keyOf: nameOf }), named('images')),
     source('nav.builds', useList('listBuildDefinitions', { topics: ['builds'], keyOf: fullNameOf }), grouped('builds')),
-    source('nav.teams', useList('listTeams', { topics: ['members'], keyOf: nameOf }), named('teams')),
+    source('nav.teams', teams, named('teams')),
     source('nav.users', { ...users, value: users.value?.flatMap((page) => page?.items ?? []) }, ({ name }) => ({
       name,
       href: linkTo(['users']),
@@ -79,9 +95,17 @@ export function useTargets() {
       keywords: id,
     })),
   ];
+  const lists = {
+    stacks: stacks.value ?? [],
+    databases: databases.value ?? [],
+    hosts: hosts.value ?? [],
+    teams: teams.value ?? [],
+  };
   return {
+    actionsFor: (query: string) => actions?.actionResults?.(query, lists),
     targets: [...pages(), ...sources.flatMap(({ targets = [] }) => targets)],
-    isLoading: sources.some(({ targets, problem }) => targets === undefined && problem === undefined),
+    isLoading:
+      actions === undefined || sources.some(({ targets, problem }) => targets === undefined && problem === undefined),
     problem: sources.find(({ problem }) => problem !== undefined && problem.status !== 403)?.problem,
   };
 }

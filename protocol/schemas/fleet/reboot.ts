@@ -141,14 +141,16 @@ export const rebootWindow = resource('reboot-window', {
       default: 240 * MINUTE_MS,
     }),
     upgradePackages: field(Type.Boolean(), { label: 'Upgrade packages with apt' }),
-    moveVolumes: field(Type.Boolean(), { label: 'Move volumes, instead of letting their replicas wait' }),
+    moveVolumes: field(Type.Boolean(), { label: 'Move volumes, instead of letting their replicas wait', isRare: true }),
     drainTimeoutMs: field(duration(), {
       label: 'Drain timeout',
+      isRare: true,
       help: 'How long to wait for containers to move and jobs to end.',
       default: rebootDefaults.drainTimeoutMs,
     }),
     bootTimeoutMs: field(duration(), {
       label: 'Boot timeout',
+      isRare: true,
       help: 'How long a host may take to return, and then to be healthy.',
       default: rebootDefaults.bootTimeoutMs,
     }),

@@ -57,6 +57,7 @@ export const smtp = resource('smtp', {
     }),
     caPem: field(Type.String({ maxLength: 16_384 }), {
       label: 'Private CA',
+      isRare: true,
       help: 'Its certificate in PEM format.',
       isMultiline: true,
       when: { security: ['starttls', 'tls'] },
@@ -89,7 +90,7 @@ export const heartbeat = resource('heartbeat', {
     ),
     intervalMs: field(Type.Integer({ minimum: 10_000, maximum: 3_600_000 }), {
       label: 'Interval',
-      help: 'From 10s to 1h. Give the monitor a grace period of at least 2 minutes.',
+      help: 'From 10 seconds to 1 hour. Give the monitor a grace period of at least 2 minutes.',
       default: 60_000,
     }),
   },

@@ -36,13 +36,14 @@ export const notificationChannels = resource('notification-channel', {
   fields: {
     format: field(Type.Enum(formats), {
       label: 'Format',
-      help: 'It follows from the recipients, the chat id or a well-known URL.',
+      help: 'It follows from the recipients, the chat ID or a well-known URL.',
       default: 'json',
       labels: {
         slack: 'Slack',
         email: 'E-mail',
         discord: 'Discord',
         telegram: 'Telegram',
+        ntfy: 'ntfy',
         dingtalk: 'DingTalk',
         feishu: 'Feishu',
         json: 'JSON',
@@ -65,19 +66,25 @@ export const notificationChannels = resource('notification-channel', {
       example: ['ops@example.com'],
     }),
     chatId: field(Type.String({ pattern: '^(-?[0-9]{1,20}|@[A-Za-z0-9_]{1,64})$' }), {
-      label: 'Chat id',
+      label: 'Chat ID',
       help: 'A number, or @name of a public channel. Add the bot to the chat first.',
       isRequired: true,
       when: telegram,
       example: '-1001234567890',
     }),
     topicId: field(Type.Integer({ minimum: 1, maximum: 2 ** 31 - 1 }), {
-      label: 'Topic id',
+      label: 'Topic ID',
+      isRare: true,
       when: telegram,
       example: 2,
     }),
     botServer: secret(
-      field(SecretUrl, { label: 'Your own Bot API server', when: telegram, example: 'https://bots.example.com' }),
+      field(SecretUrl, {
+        label: 'Your own Bot API server',
+        isRare: true,
+        when: telegram,
+        example: 'https://bots.example.com',
+      }),
     ),
     botToken: secret(field(Token, { label: 'Bot token', isRequired: true, when: telegram, example: '123456:TOKEN' }), {
       sentTo: ['botServer'],
@@ -87,6 +94,7 @@ export const notificationChannels = resource('notification-channel', {
     }),
     priority: field(Type.Integer({ minimum: 1, maximum: 5 }), {
       label: 'Priority of alerts',
+      isRare: true,
       help: 'From 1 to 5.',
       default: 4,
       when: { format: ['ntfy'] },

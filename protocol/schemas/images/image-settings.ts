@@ -64,12 +64,14 @@ export const imageBucket = resource('image-bucket', {
     }),
     prefix: field(Type.String({ pattern: `^/?${FOLDER}(/${FOLDER})*/?$`, maxLength: 128 }), {
       label: 'Prefix',
+      isRare: true,
       help: 'Objects are stored under PREFIX/MESH-ID/.',
       default: 'shoal',
     }),
     isVirtualHosted: field(Type.Boolean(), {
-      label: 'Virtual-hosted',
-      help: 'Puts the name of the bucket in the host name, instead of the path.',
+      label: 'Bucket in the host name',
+      isRare: true,
+      help: 'Some providers require this, and call it virtual-hosted style.',
     }),
     accessKeyId: field(Type.String({ pattern: '^[\\x21-\\x7e]+$', maxLength: 256 }), {
       label: 'Access key ID',

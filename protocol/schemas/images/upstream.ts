@@ -31,6 +31,7 @@ export const upstreams = resource('upstream', {
   fields: {
     url: field(UpstreamUrl, {
       label: 'URL',
+      isRare: true,
       help: 'Without it, the registry is reached over HTTPS, at its host name.',
       example: 'http://10.0.0.5:5000',
     }),

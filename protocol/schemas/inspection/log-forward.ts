@@ -94,12 +94,14 @@ export const logForwards = resource('log-forward', {
     ),
     isVerified: field(Type.Boolean(), {
       label: 'Verify the TLS certificate',
+      isRare: true,
       flag: 'verify',
       default: true,
       when: overTls,
     }),
     caPem: field(Type.String({ pattern: '^\\s*-----BEGIN CERTIFICATE-----[\\s\\S]*$', maxLength: 65_536 }), {
       label: 'CA certificate',
+      isRare: true,
       help: "In PEM format. It is trusted in addition to the hosts' CAs.",
       isMultiline: true,
       when: overTls,

@@ -116,11 +116,13 @@ export const templateLibraries = resource('template-library', {
     }),
     branch: field(Type.String({ pattern: '^\\w[\\w./+-]{0,199}$' }), {
       label: 'Branch',
+      isRare: true,
       help: "By default, it is the repository's default branch.",
       example: 'main',
     }),
     directory: field(Type.String({ pattern: '^[\\w./-]{1,200}$' }), {
       label: 'Directory',
+      isRare: true,
       help: 'By default, it is templates/compose, templates or the root.',
       example: 'templates',
     }),

@@ -266,7 +266,7 @@ export const VolumeRequest = requestBody('VolumeRequest', {
 export const VolumeChange = requestBody('VolumeChange', settings, PARTIAL_UPDATE);
 export const VolumeMoveRequest = requestBody('VolumeMoveRequest', { to: hostChoice('The name or id of a host.') });
 export const VolumeResetRequest = requestBody('VolumeResetRequest', {
-  to: Type.Optional(hostChoice("Default: the volume's host if it is alive, otherwise a host that can run its apps.")),
+  to: Type.Optional(hostChoice("Default: the volume's host or, if that is down, a host that can run its apps.")),
 });
 
 export const OldCopyConversion = requestBody('OldCopyConversion', {

@@ -176,10 +176,12 @@ export const acme = resource('acme', {
     }),
     directory: field(Type.String({ pattern: '^https://[^#@\\s]+$', maxLength: 1_024 }), {
       label: 'Directory URL',
+      isRare: true,
       default: LETS_ENCRYPT_DIRECTORY,
     }),
     caPem: field(Pem, {
       label: 'CA of the ACME server',
+      isRare: true,
       help: 'In PEM format, only for a private server. It is removed when the directory changes, unless you give it again.',
       isMultiline: true,
     }),

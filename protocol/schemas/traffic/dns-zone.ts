@@ -24,7 +24,7 @@ export type DnsCheckRecord = Type.Static<typeof DnsCheckRecord>;
 export const NameServer = Type.Object({
   ...NameServerRecord.properties,
   addresses: Type.Array(Type.String()),
-  state: Type.Enum(['alive', 'down', 'removed']),
+  state: Type.Enum(['healthy', 'down', 'removed']),
 });
 export type NameServer = Type.Static<typeof NameServer>;
 
@@ -84,6 +84,7 @@ export const dnsZones = resource('dns-zone', {
     }),
     keepDomain: field(Type.Boolean(), {
       label: 'Keep the ingress domain',
+      isRare: true,
       help: 'Without this, a new DNS zone becomes the ingress domain if there is none.',
       when: byMesh,
     }),
@@ -112,7 +113,9 @@ export const dnsZones = resource('dns-zone', {
     // RFC 8945, section 6.
     algorithm: field(Type.Enum(['hmac-sha256', 'hmac-sha384', 'hmac-sha512']), {
       label: 'Algorithm',
+      isRare: true,
       default: 'hmac-sha256',
+      labels: { 'hmac-sha256': 'HMAC-SHA256', 'hmac-sha384': 'HMAC-SHA384', 'hmac-sha512': 'HMAC-SHA512' },
       when: byRfc2136,
     }),
     tsigSecret: secret(
@@ -127,6 +130,7 @@ export const dnsZones = resource('dns-zone', {
     ),
     takeOverFrom: field(Type.String({ pattern: '^[\\w-]{1,32}$' }), {
       label: 'Take over from mesh',
+      isRare: true,
       help: 'The id of a mesh whose records this one replaces, for example after a restore.',
       flag: 'take-over',
       when: { provider: ['cloudflare', 'rfc2136'] },
@@ -164,7 +168,7 @@ export const dnsZones = resource('dns-zone', {
         { label: 'Host', value: ({ hostName }) => hostName },
         {
           label: 'State',
-          states: { alive: ['ok', 'alive'], down: ['warn', 'down'], removed: ['bad', 'removed'] },
+          states: { healthy: ['ok', 'healthy'], down: ['warn', 'down'], removed: ['bad', 'removed'] },
           value: ({ state }) => state,
         },
       ],

@@ -25,6 +25,7 @@ export const floatingRange = resource('floating-range', {
     }),
     selector: field(SelectorRules, {
       label: 'Hosts that may hold them',
+      isRare: true,
       help: 'A rule such as site==office. Without it, all hosts on the LAN may.',
       example: ['site==office'],
     }),

@@ -26,6 +26,15 @@ it("creates, edits and deletes a pool, shows its problem, and sets a host's pric
     Cores: '2',
   };
   for (const [label, text] of Object.entries(fields)) await dialog.getByLabel(new RegExp(`^${label}`)).fill(text);
+  // Rare fields are folded away, and their errors are in the user's units.
+  const idle = dialog.getByLabel('Delete an unneeded machine after');
+  expect(await idle.isVisible()).toBe(false);
+  await dialog.getByText('More options').click();
+  await idle.fill('2d');
+  await dialog.getByText('1 day').waitFor();
+  await idle.fill('20m');
+  expect(await dialog.getByRole('option', { name: /^(ms|B)$/ }).count()).toBe(0);
+  expect(await brokenRules(page, 'a new pool')).toEqual([]);
   await fillRows(dialog, 'Settings', { Name: 'region', Value: 'eu-west-1' });
   await fillRows(dialog, 'Credentials', { Name: 'PATH', Value: '/tmp' });
   await save();
@@ -33,8 +42,17 @@ it("creates, edits and deletes a pool, shows its problem, and sets a host's pric
   await fillRows(dialog, 'Credentials', { Name: 'AWS_ACCESS_KEY_ID', Value: 'a' });
   await save();
   await page.getByRole('button', { name: 'Edit' }).click();
+  // A rare field that is in use is no longer folded away.
+  await idle.waitFor();
+  expect(await dialog.getByLabel('Time for a new machine to join').isVisible()).toBe(false);
+  await dialog.getByLabel('Driver').fill('hcloud');
+  await save();
+  await dialog.getByText('Enter it again, because you have changed “Driver”.').waitFor();
+  await dialog.getByLabel('Driver').fill('aws');
   await dialog.getByLabel('Minimum').fill('1');
   await save();
+  await page.getByText('20 minutes').waitFor();
+  await page.getByText('4 GiB').first().waitFor();
   // This mesh serves no HTTPS, so no machine could join it.
   await page.getByText('Host h1 does not serve HTTPS').waitFor();
   expect(poolsIn(platform.resources.view)).toMatchObject([

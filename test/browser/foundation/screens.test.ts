@@ -389,6 +389,41 @@ it('finds resources and settings with the global search', async () => {
   await page.close();
 });
 
+it('finds actions with the global search, asks for the stack, and leads to the control', async () => {
+  const { page, visit, errors } = await openSignedIn();
+  await visit('overview');
+  const dialog = page.getByRole('dialog');
+  const search = async (query: string, first: string) => {
+    await page.getByRole('button', { name: 'Search Ctrl K' }).click();
+    await dialog.getByRole('combobox').fill(query);
+    await dialog.getByRole('option', { name: first, selected: true }).waitFor();
+    await page.keyboard.press('Enter');
+  };
+  await search('env', 'Edit variables…');
+  await dialog.getByRole('heading', { name: 'Edit variables' }).waitFor();
+  expect(await brokenRules(page, 'the choice of a stack')).toEqual([]);
+  await page.keyboard.press('Backspace');
+  await dialog.getByRole('option', { name: 'Edit variables…' }).click();
+  await page.keyboard.type('shop');
+  await page.keyboard.press('Enter');
+  await page.waitForURL(/stacks\/shop\/variables$/);
+
+  // The open stack is the first choice.
+  await search('域名', 'Add a route…');
+  await dialog.getByRole('option', { name: 'shop', selected: true }).waitFor();
+  await page.keyboard.press('Enter');
+  await page.locator('button:focus', { hasText: 'Add route' }).waitFor();
+
+  await search('restore shop', 'Restore a backup: shop');
+  await page.waitForURL(/stacks\/shop\/data$/);
+  await search('cron shop', 'Add a cron job: shop');
+  await page.getByRole('combobox', { name: 'Schedule', exact: true }).waitFor();
+  expect(await page.locator('[name=stack]').inputValue()).toBe('shop');
+  expect(await page.locator('[name=mode]').inputValue()).toBe('cron');
+  expect(errors).toEqual([]);
+  await page.close();
+});
+
 it('opens the deploy form from an image', async () => {
   const { page, visit } = await openSignedIn();
   await visit('images/shop%2Fweb/1.4.0');

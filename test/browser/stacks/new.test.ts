@@ -55,11 +55,11 @@ it('links a database although its page is closed before the database runs', asyn
 
 it("tells a template's app the domain that was added to it", async () => {
   await open('stacks/wordpress/domains');
-  await page.getByRole('button', { name: 'Add domain' }).click();
+  await page.getByRole('button', { name: 'Add route' }).click();
   const dialog = page.getByRole('dialog');
   await field('Domain').fill('blog.example.com');
   await dialog.getByLabel('Container port').fill('80');
-  await dialog.getByRole('button', { name: 'Add domain' }).click();
+  await dialog.getByRole('button', { name: 'Add route' }).click();
   await dialog.getByRole('button', { name: 'Make this the app’s URL' }).click();
   await dialog.getByLabel('I confirm these changes').check();
   await deploy();

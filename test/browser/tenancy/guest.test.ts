@@ -57,7 +57,7 @@ it.each([
   { place: 'apps/shop/web?tab=configuration', hides: ['Edit policies', 'Delete app'], keeps: [] },
   { place: 'apps/shop/web?tab=variables', hides: ['Import .env'], keeps: [] },
   { place: 'apps/shop/web?tab=versions', hides: ['Deploy'], keeps: [] },
-  { place: 'apps/shop/web?tab=network', hides: ['Add domain', 'Add policy'], keeps: [] },
+  { place: 'apps/shop/web?tab=network', hides: ['Add route', 'Add policy'], keeps: [] },
   { place: 'apps/media/web', hides: ['Change traffic', 'Continue', 'Abort'], keeps: [] },
   { place: 'network', hides: ['Add route'], keeps: [] },
   { place: 'ROUTE', hides: ['Add policy'], keeps: [] },
@@ -128,6 +128,16 @@ it('shows a guest only the read-only menu items', async () => {
   await guest.keyboard.press('Escape');
   await guest.keyboard.press('?');
   expect(await guest.getByRole('dialog').getByText('Deploy an app').count()).toBe(0);
+  await guest.keyboard.press('Escape');
+});
+
+it('offers a guest only the actions that read', async () => {
+  await guest.getByRole('button', { name: 'Search Ctrl K' }).click();
+  await guest.getByRole('dialog').getByRole('combobox').fill('logs');
+  await guest.getByRole('option', { name: 'Read logs' }).waitFor();
+  await guest.getByRole('dialog').getByRole('combobox').fill('restore');
+  await guest.getByRole('dialog').getByRole('status').waitFor();
+  expect(await guest.getByRole('dialog').getByRole('option').count()).toBe(0);
   await guest.keyboard.press('Escape');
 });
 

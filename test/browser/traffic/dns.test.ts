@@ -19,10 +19,10 @@ it('adds a domain with its DNS record and a policy, and serves, checks, changes 
   await platform.run(await platform.stacks.deployCommand('shop', { compose: { files } }, context), context);
   await expect.poll(() => platform.stacks.list()[0]?.status, { timeout: 30_000 }).toBe('deployed');
   await page.goto(`${served.url}/#/stacks/shop/domains`);
-  await click(page.getByRole('region', { name: 'Domains' }), 'Add domain');
+  await click(page.getByRole('region', { name: 'Routes' }), 'Add route');
   await dialog.getByLabel('Domain').fill('shop.example.com');
   await dialog.getByText('Detected: 9090, 8080').waitFor();
-  await click(dialog, 'Add domain');
+  await click(dialog, 'Add route');
   await dialog.getByRole('row', { name: /A shop\.example\.com.* 203\.0\.113\.1/ }).waitFor();
   expect(await brokenRules(page, 'the records of a domain')).toEqual([]);
   await click(dialog, 'Close');

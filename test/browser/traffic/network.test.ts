@@ -344,7 +344,9 @@ it("shows each host's proxy, and sets the domain, the selector and the trusted p
   expect(await row('h003').innerText()).toMatch(/failed\s+Port 80 is in use/);
   await button('Edit').click();
   await field('Domain').fill('apps.example.com');
-  await fillRows(page, 'Host selector', { 'Host label': 'role', Value: 'edge' });
+  expect(await field('Trusted proxies').isVisible()).toBe(false);
+  await dialog().getByText('More options').click();
+  await fillRows(page, 'Hosts that serve routes', { 'Host label': 'role', Value: 'edge' });
   await field('PROXY protocol port for HTTPS').fill('8443');
   await refused('Save', 'PROXY protocol port for HTTPS', 'trusted');
   await field('Trusted proxies').fill('192.0.2.0/24');

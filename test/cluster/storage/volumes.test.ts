@@ -140,7 +140,7 @@ describe('PostgreSQL under a stream of inserts', { tags: 'long' }, () => {
     await cluster.host(3).kill('agent');
     await runIn(cluster, db, 'kill', '-CONT', checkpointer);
     await cluster.host(3).start('agent');
-    expect((await tryShoal(`op watch ${id}`)).err).toContain('from h3 to h2: done');
+    expect((await tryShoal(`op watch ${id}`)).err).toContain('from h3 to h2: succeeded');
     await expectAllRowsOn('h2');
   });
 

@@ -79,7 +79,7 @@ describe('the command line client on a host', () => {
     expect(exitCode).toBe(0);
     const { id } = JSON.parse(out);
     const watched = await on('h2', ['op', 'watch', id]);
-    expect(watched).toMatchObject({ exitCode: 0, err: expect.stringMatching(/done/) });
+    expect(watched).toMatchObject({ exitCode: 0, err: expect.stringMatching(/succeeded/) });
     expect((await on('h3', ['op', 'ls', '--app', 'team/web'])).out).toMatch(new RegExp(`${id} +succeeded`));
   });
 

@@ -390,7 +390,7 @@ describe('watching', () => {
     expect((await shoal(api.url, ['op', 'watch', 'op_1'])).stderr).toContain('shoal op retry op_1');
     api.json('GET /v1/operations/op_1', { kind: 'backup' }).json('POST /v1/operations/op_1/retry', {}, 202, accepted);
     api.operation(OP, [operationOf('backup', [], { state: 'succeeded' })]);
-    expect((await shoal(api.url, ['op', 'retry', 'op_1'])).stderr).toContain('backup: done');
+    expect((await shoal(api.url, ['op', 'retry', 'op_1'])).stderr).toContain('backup: succeeded');
   });
 
   test.for(['reboot', 'database-upgrade'] as const)(

@@ -250,7 +250,7 @@ test('a locally built image is deployed by digest, and build arguments stay off 
 test('stack ls, show, logs and rollback work on a deployed stack', async () => {
   api.list('GET /v1/stacks', [stack]).json(`POST ${PATH}/rollback`, {}, 202, accepted);
   api.json('GET /v1/stacks/shop/apps/web/logs', { type: 'line', container: 'shop-web-0', text: 'hello' });
-  expect((await run('stack ls')).stdout).toMatch(/shop +healthy +deployed +1 +3/);
+  expect((await run('stack ls')).stdout).toMatch(/shop +healthy +succeeded +1 +3/);
   expect((await run('stack show shop')).stdout).toMatch(/web +replicated +1\/2 +nginx +http/);
   expect((await run('stack logs shop')).stdout).toBe('shop-web-0 hello\n');
   expect((await run('stack logs shop db')).stderr).toContain('has no app db');

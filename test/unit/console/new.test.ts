@@ -18,30 +18,30 @@ const builds = [{ services: ['web'], buildId: 'b' }] as Push['builds'];
 const releaseCommand = (state: 'waiting' | 'running' | 'done' | 'failed') => [{ app: 'web', state, operationIds: [] }];
 
 it.each<[Parts[0], Parts[1], string]>([
-  [{ state: 'queued', builds: [] }, undefined, 'fetch running, rollout waiting, live waiting'],
-  [{ state: 'failed', builds: [] }, undefined, 'fetch failed, rollout skipped, live skipped'],
-  [{ state: 'failed', builds }, undefined, 'fetch done, build failed, rollout skipped, live skipped'],
-  [{ state: 'waiting', builds }, undefined, 'fetch done, build done, rollout waiting, live waiting'],
-  [{ state: 'succeeded', builds: [] }, undefined, 'fetch done, rollout done, live done'],
+  [{ state: 'queued', builds: [] }, undefined, 'fetch running, rollout waiting, finish waiting'],
+  [{ state: 'failed', builds: [] }, undefined, 'fetch failed, rollout skipped, finish skipped'],
+  [{ state: 'failed', builds }, undefined, 'fetch done, build failed, rollout skipped, finish skipped'],
+  [{ state: 'waiting', builds }, undefined, 'fetch done, build done, rollout waiting, finish waiting'],
+  [{ state: 'succeeded', builds: [] }, undefined, 'fetch done, rollout done, finish done'],
   [
     undefined,
     { state: 'running', releaseCommands: releaseCommand('running') },
-    'releaseCommand running, rollout waiting, live waiting',
+    'releaseCommand running, rollout waiting, finish waiting',
   ],
   [
     undefined,
     { state: 'failed', releaseCommands: releaseCommand('failed') },
-    'releaseCommand failed, rollout skipped, live skipped',
+    'releaseCommand failed, rollout skipped, finish skipped',
   ],
   [
     undefined,
     { state: 'failed', releaseCommands: releaseCommand('waiting') },
-    'releaseCommand skipped, rollout failed, live skipped',
+    'releaseCommand skipped, rollout failed, finish skipped',
   ],
   [
     undefined,
     { state: 'cancelled', releaseCommands: releaseCommand('done') },
-    'releaseCommand done, rollout skipped, live skipped',
+    'releaseCommand done, rollout skipped, finish skipped',
   ],
 ])('lists the stages of %j and %j', (push, operation, stages) =>
   expect(

@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
-import { draftOf, editDraft, readDraft } from '../../../console/screens/foundation/resources/draft.ts';
+import { formatQuantity } from '../../../console/format/quantity.ts';
+import { draftOf, editDraft, isFolded, readDraft } from '../../../console/screens/foundation/resources/draft.ts';
+import type { AnyValues } from '../../../protocol/resources/fields.ts';
+import { signInPolicy } from '../../../protocol/schemas/foundation/sign-in-settings.ts';
 import { notificationChannels } from '../../../protocol/schemas/health/notification.ts';
 import { logForwards } from '../../../protocol/schemas/inspection/log-forward.ts';
 
@@ -25,4 +28,26 @@ it('selects the format of a pasted URL, and sends the one that the user chooses 
   expect(draft.format).toBe('ntfy');
   const { change } = readDraft(notificationChannels, { ...draft, format: 'json' }, { format: 'json' }, ['url']);
   expect(change).toEqual({ url, format: 'json' });
+});
+
+it('folds away a rare field until the item has a value of its own for it', () => {
+  const folded = (item: AnyValues) =>
+    Object.entries(logForwards.fields).flatMap(([name, field]) => (isFolded(name, field, item) ? name : []));
+  expect(folded(stored)).toEqual(['isVerified', 'caPem']);
+  expect(folded({ ...stored, isVerified: false })).toEqual(['caPem']);
+});
+
+it('shows whole days as days', () => {
+  const textOf = (ssoMaxAgeMs: number) => draftOf(signInPolicy.fields, { ssoMaxAgeMs }).ssoMaxAgeMs;
+  expect([textOf(30 * 86_400_000), textOf(36 * 3_600_000)]).toEqual(['30d', '36h']);
+});
+
+it.each([
+  ['duration', 600_000, 'en', '10 minutes'],
+  ['duration', 90_000, 'zh', '90秒钟'],
+  ['size', 10 * 1024 ** 2, 'en', '10 MiB'],
+  ['rate', 10 * 1024 ** 2, 'en', '10 MiB/s'],
+  ['number', 10, 'en', undefined],
+] as const)('shows the %s %d in %s as %s', (type, value, language, text) => {
+  expect(formatQuantity(type, value, language)).toBe(text);
 });

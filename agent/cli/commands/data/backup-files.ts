@@ -62,7 +62,7 @@ export function addTarCommands(volume: Command, handle: Handle): void {
     .description("Replace a volume's data with a .tar.gz file, or create a volume from one")
     .argument('<stack/volume>')
     .argument('<file>')
-    .option('--host <host>', 'Host for the data (default: the current host, if it is alive)');
+    .option('--host <host>', 'Host for the data (default: the current host, unless it is down)');
   handle(withConfirmFlags(load), importVolume);
 }
 

@@ -74,7 +74,7 @@ function addRestore(program: Command, handle: Handle): void {
     .addOption(repeatable('--skip <name>', 'Leave the data of this volume, database or app as it is'))
     .addOption(option('--into <stack/volume>', 'Put the one volume of --only into this volume', parseVolumeName))
     .option('--table <name>', 'Copy only this [SCHEMA.]TABLE back into the live PostgreSQL database')
-    .option('--host <host>', 'Host for the data (default: the current host, if it is alive)')
+    .option('--host <host>', 'Host for the data (default: the current host, unless it is down)')
     .option('--data-only', 'Keep the current apps, variables, secrets and routes')
     .option('--allow-shared', 'Also restore the databases that other stacks use')
     .option('--allow-missing', 'Go on without the data that the backup lacks')

@@ -21,7 +21,7 @@ const columns: readonly Column<RenamePlan['addresses'][number]>[] = [
 export function addRenameCommand(stack: Command, handle: Handle): void {
   const command = stack
     .command('rename')
-    .description('Rename a stack. It restarts, and keeps its data, variables, domains and history')
+    .description('Rename a stack. It restarts, and keeps its data, variables, routes and history')
     .argument('<stack>')
     .argument('<name>', 'New name of the stack')
     .option('--dry-run', 'Show the plan without renaming');

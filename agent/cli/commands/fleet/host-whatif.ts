@@ -41,7 +41,8 @@ function lossLines({ subject, hosts, isSurvivable, findings, omitted }: Loss, sh
 }
 
 function summaryOf({ hostCount, losses }: WhatIf): string {
-  if (hostCount === 1) return 'Only one host is up, so its loss stops everything. Add another with: shoal host add';
+  if (hostCount === 1)
+    return 'Only one host is reachable, so its loss stops everything. Add another with: shoal host add';
   const unsafe = losses.filter(({ isSurvivable }) => !isSurvivable).length;
   if (unsafe === 0) return 'You can lose any one host.';
   return `${unsafe} of ${hostCount} hosts cannot be lost safely. For all findings of one, run: shoal host whatif HOST`;

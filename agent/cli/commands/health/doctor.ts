@@ -207,7 +207,7 @@ async function memberChecks(api: Api): Promise<Check[]> {
 const behindCheck = ({ name, agentVersion }: Host): Check => ({
   ok: true,
   isWarning: true,
-  what: `worker ${name} is behind: it runs ${agentVersion}, and gets no replica that needs a newer release. If it is online, run shoal mesh upgrade again`,
+  what: `worker ${name} is behind: it runs ${agentVersion}, and gets no replica that needs a newer release. If it is reachable, run shoal mesh upgrade again`,
 });
 
 function natChecks({ name, isBehindNat, labels }: Host): Check[] {

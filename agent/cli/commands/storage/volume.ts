@@ -124,7 +124,7 @@ function addVolume(program: Command, handle: Handle): void {
   const move = subcommand('move', 'Move a volume and its replicas; they stop only while the last changes are copied');
   handle(withDetachFlag(move.requiredOption('--to <host>', 'Host to move to')), moveVolume);
   const reset = subcommand('reset', 'Replace a volume with an empty one, so that replicas can start without its data');
-  reset.option('--to <host>', 'Host for the empty volume (default: the current host, if it is alive)');
+  reset.option('--to <host>', 'Host for the empty volume (default: the current host, unless it is down)');
   handle(withConfirmFlags(withDetachFlag(reset)), resetVolume);
   const remove = subcommand('rm', 'Delete a volume that no app uses, with its data').option(
     '--old-copy [copy]',

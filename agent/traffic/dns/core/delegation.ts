@@ -25,7 +25,7 @@ export const describeNameServers = (zone: DnsZoneRecord, hosts: readonly DnsHost
   zone.chosenNameServers.map((server) => {
     const host = hosts.find(({ hostId }) => hostId === server.hostId);
     if (host === undefined) return { ...server, addresses: [], state: 'removed' };
-    return { ...server, hostName: host.name, addresses: [...host.addresses], state: host.isAlive ? 'alive' : 'down' };
+    return { ...server, hostName: host.name, addresses: [...host.addresses], state: host.isAlive ? 'healthy' : 'down' };
   });
 
 /** Returns the records that delegate a zone: NS records, and the addresses of the name servers. */
@@ -41,7 +41,7 @@ export function delegationRecords(zone: string, servers: readonly NameServer[]):
 export function nameServerProblems(zone: DnsZoneRecord, hosts: readonly DnsHost[]): DnsProblem[] {
   const servers = describeNameServers(zone, hosts);
   const down = servers.filter(({ state }) => state === 'down');
-  const count = servers.filter(({ state }) => state === 'alive').length;
+  const count = servers.filter(({ state }) => state === 'healthy').length;
   const problems = servers.flatMap(({ name, hostId, hostName: host, state }) => {
     const params = { name, host, zone: zone.name };
     if (state === 'removed') return failure(msg('dns.server-removed', params));
@@ -72,7 +72,7 @@ const textOf = ({ name, type, value }: DnsRecord): string => `${name}. ${type} $
 function recordProblems(zone: string, servers: readonly NameServer[], { parents, resolved }: Observation) {
   // The addresses of a host that is down may be unknown to this member.
   const isCompared = ({ type, name }: DnsRecord) =>
-    type === 'NS' || servers.some((server) => server.name === name && server.state === 'alive');
+    type === 'NS' || servers.some((server) => server.name === name && server.state === 'healthy');
   const wanted = delegationRecords(zone, servers).filter(isCompared);
   const faults = parents.flatMap(({ name: parent, records }) => {
     const names = records.flatMap(({ type, value }) => (type === 'NS' ? value : []));
@@ -110,7 +110,7 @@ export function judgeDelegation(
   const { from, parents, faults } = observation;
   const unanswered = servers.flatMap(({ name, hostName: host, addresses, state }) =>
     addresses.flatMap((address) => {
-      if (state !== 'alive' || !faults.has(address)) return [];
+      if (state !== 'healthy' || !faults.has(address)) return [];
       if (faults.get(address) !== 'silent') return msg('dns.not-authoritative', { name, host, zone, address });
       // Behind one-to-one NAT, a host often cannot reach its own public address.
       return host === from ? [] : msg('dns.no-response', { name, host, from, address });

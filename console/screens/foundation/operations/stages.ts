@@ -2,7 +2,7 @@ import type { Operation, SequentialOperation } from '../../../../protocol/schema
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 
 export interface Stage {
-  readonly name: 'fetch' | 'build' | 'releaseCommand' | 'rollout' | 'live';
+  readonly name: 'fetch' | 'build' | 'releaseCommand' | 'rollout' | 'finish';
   readonly state: 'waiting' | 'running' | 'done' | 'failed' | 'skipped';
 }
 
@@ -26,7 +26,7 @@ export function stagesOf(
     { name: 'build', isShown: builds > 0, isDone: isBuilt },
     { name: 'releaseCommand', isShown: releaseCommands.length > 0, isDone: areAllDone },
     { name: 'rollout', isShown: true, isDone: false },
-    { name: 'live', isShown: true, isDone: false },
+    { name: 'finish', isShown: true, isDone: false },
   ] as const;
   const shown = all.filter(({ isShown }) => isShown);
   // The apps that a release command depends on roll out before it.

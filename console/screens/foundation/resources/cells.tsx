@@ -5,6 +5,7 @@ import type { AnyValues } from '../../../../protocol/resources/fields.ts';
 import type { ResourceKind, ResourceTypes } from '../../../../protocol/resources/resource.ts';
 import { pluralOf } from '../../../../protocol/resources/resource.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
+import { formatQuantity } from '../../../format/quantity.ts';
 import { zhCommon } from '../../../text/resource-text.ts';
 import { language, t } from '../../../text/text.ts';
 import { zhResources } from '../../../text/zh/resources.ts';
@@ -23,6 +24,9 @@ export const titleOf = (kind: ResourceKind): string =>
 
 /** Renders the value of a column, or nothing if there is none. */
 function cellOf(kind: ResourceKind, column: DisplayColumn, row: AnyValues): ComponentChildren {
+  const { field } = column;
+  const quantity = field && formatQuantity(field.type, row[field.name], language.value);
+  if (quantity !== undefined) return quantity;
   const value = column.value(row) ?? '';
   if (typeof value === 'number') return column.isBytes ? formatBytes(value) : value.toLocaleString(language.value);
   if (typeof value === 'object')

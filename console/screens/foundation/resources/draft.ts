@@ -9,11 +9,20 @@ export type Draft = Readonly<Record<string, string | undefined>>;
 
 type Declared = Pick<ResourceKind, 'fields' | 'infer'>;
 
+const DAY_MS = 86_400_000;
+
+/** Writes a value as the text of its control. The notation alone would show 30 days as 720 hours. */
+export function writeControl(name: string, field: Field, value: unknown): string {
+  const { type, write } = notationOf(name, field);
+  const days = type === 'duration' ? Number(value) / DAY_MS : 0;
+  return days > 0 && Number.isInteger(days) ? `${days}d` : write(value);
+}
+
 /** Writes values as the texts of their controls. */
 export const draftOf = (fields: Fields, values: AnyValues): Draft =>
   Object.fromEntries(
     Object.entries(fields).flatMap(([name, field]) =>
-      values[name] === undefined ? [] : [[name, notationOf(name, field).write(values[name])]],
+      values[name] === undefined ? [] : [[name, writeControl(name, field, values[name])]],
     ),
   );
 
@@ -28,6 +37,13 @@ export function editDraft({ fields, infer }: Declared, draft: Draft, typed: Draf
   const values = Object.entries(fields).map(([name, field]) => [name, readControl(name, field, typed[name])]);
   const inferred = infer?.(Object.fromEntries(values.filter(([, value]) => value !== null && value !== undefined)));
   return { ...draft, ...draftOf(fields, inferred ?? {}), ...typed };
+}
+
+/** Checks whether a form folds a field away: it is rare, and the item has no value of its own for it. */
+export function isFolded(name: string, { isRare, default: usual }: Field, item: AnyValues): boolean {
+  const isSecretSet = [item.secrets].flat().includes(name);
+  const isEmpty = item[name] === undefined || isSame(item[name], []) || isSame(item[name], {});
+  return isRare === true && !isSecretSet && (isEmpty || isSame(item[name], usual ?? false));
 }
 
 /** What a form shows and sends. */

@@ -9,7 +9,7 @@ import { PairRows } from '../../workloads/fields/common-rows.tsx';
 import { QuantityField } from '../../workloads/fields/quantity-field.tsx';
 import { ListField } from '../../workloads/fields/rows.tsx';
 import { textOf } from './cells.tsx';
-import type { Draft } from './draft.ts';
+import { type Draft, writeControl } from './draft.ts';
 /** What a handmade control gets. It may edit several fields. */
 export interface ControlProps {
   readonly draft: Draft;
@@ -32,7 +32,7 @@ interface FieldControlProps {
 
 /** Renders the control that suits a field's type. */
 export function FieldControl({ kind, name, field, value, onText, error, isKept }: FieldControlProps) {
-  const { type, choices, write } = notationOf(name, field);
+  const { type, choices } = notationOf(name, field);
   const hints = [
     !field.isRequired && field.default === undefined && type !== 'boolean' && commonTexts.optional,
     field.help,
@@ -41,7 +41,7 @@ export function FieldControl({ kind, name, field, value, onText, error, isKept }
   const hint = hints.flatMap((text) => (text ? textOf(kind, text) : [])).join(' ') || undefined;
   const props = { label: textOf(kind, field.label), hint, error, value, onText };
   const usual = field.default ?? (field.isSecret || field.isMultiline ? undefined : field.example);
-  const placeholder = usual === undefined ? '' : (write(usual).split('\n')[0] ?? '');
+  const placeholder = usual === undefined ? '' : (writeControl(name, field, usual).split('\n')[0] ?? '');
   if (choices !== undefined) {
     const labelled = choices.map((each) => ({ value: each, label: textOf(kind, field.labels?.[each] ?? each) }));
     const none = field.default === undefined ? [{ value: '', label: '–' }] : [];
@@ -62,7 +62,7 @@ export function FieldControl({ kind, name, field, value, onText, error, isKept }
     case 'duration':
     case 'size':
     case 'rate':
-      return <QuantityField {...props} unit={type === 'duration' ? type : 'size'} placeholder={placeholder} />;
+      return <QuantityField {...props} unit={type} placeholder={placeholder} />;
     default:
       return (
         <TextField {...props} placeholder={placeholder} isSecret={field.isSecret} rows={field.isMultiline ? 3 : 1} />

@@ -16,12 +16,13 @@ import { fill } from '../../../text/messages.ts';
 import { commonTexts } from '../../../text/resource-text.ts';
 import { detailText, t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
+import { Collapsible } from '../../../ui/collapsible.tsx';
 import { ActionDialog, STAY_OPEN } from '../../../ui/dialog.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 import { describeSchemaError } from '../../workloads/deploy/describe-schema-error.ts';
 import { DialogButton, useTeamChoices } from '../users/parts.tsx';
 import { textOf, titleOf } from './cells.tsx';
-import { type Draft, draftOf, editDraft, readDraft } from './draft.ts';
+import { type Draft, draftOf, editDraft, isFolded, readDraft } from './draft.ts';
 import type { Controls } from './field-controls.tsx';
 import { FieldControl } from './field-controls.tsx';
 
@@ -35,6 +36,8 @@ export const resources = new ResourceClient(async (route, request) => {
   const response = await send(route, { ...request, timeoutMs: TIMEOUT_MS });
   return response.status === 204 ? undefined : response.json();
 });
+
+const fieldNameOf = ({ pointer }: { readonly pointer: string }): string => pointer.split('/')[1] ?? '';
 
 interface FieldsDialogProps {
   readonly kind: ResourceKind;
@@ -51,7 +54,7 @@ interface FieldsDialogProps {
   readonly children?: ComponentChildren;
 }
 
-/** A dialog with a control for each field that applies. The API's errors about a field appear below it. */
+/** A dialog with a control for each field that applies, with the rare ones folded away. The API's errors about a field appear below it. */
 function FieldsDialog({ kind, fields, item, controls = {}, onSubmit, children, ...dialog }: FieldsDialogProps) {
   const declared = fields === undefined ? kind : { fields };
   const defaults = Object.fromEntries(Object.entries(declared.fields).map(([name, field]) => [name, field.default]));
@@ -74,24 +77,39 @@ function FieldsDialog({ kind, fields, item, controls = {}, onSubmit, children, .
       return await onSubmit(change);
     } catch (error) {
       const { errors = [] } = problemOf(error);
-      const isShown = (name = '') => shown.includes(name) && !(name in controls);
-      if (errors.length === 0 || !errors.every(({ pointer }) => isShown(pointer.split('/')[1]))) throw error;
+      if (errors.length === 0 || !errors.every((each) => shown.includes(fieldNameOf(each)))) throw error;
       setRefused(errors);
       return STAY_OPEN;
     } finally {
       refresh(routeOf(kind, 'list'));
     }
   };
+  const labelOf = (name: string) => textOf(kind, declared.fields[name]?.label ?? name);
+  const refusalOf = (name: string): string | undefined => {
+    const error = refused?.find((each) => fieldNameOf(each) === name);
+    // The API's text has the name of the other field, and not its label.
+    if (error?.codedDetail?.code === 'resources.field-again')
+      return fill(textOf(kind, commonTexts.again), { field: labelOf(String(error.codedDetail.params.field)) });
+    return detailText(error) || undefined;
+  };
   const errorOf = (name: string): string | undefined => {
     const error = invalid.get(name);
     if (error !== undefined) return describeSchemaError({ ...error, instancePath: `/${name}` });
-    return invalid.has(name)
-      ? t('form.invalid')
-      : detailText(refused?.find(({ pointer }) => pointer.split('/')[1] === name)) || undefined;
+    return invalid.has(name) ? t('form.invalid') : refusalOf(name);
   };
   const controlOf = ([name, field]: [string, Field]) => {
     const Handmade = controls[name];
-    if (Handmade !== undefined) return Handmade && <Handmade key={name} draft={draft} onDraft={onDraft} />;
+    if (Handmade !== undefined)
+      return (
+        <Fragment key={name}>
+          {Handmade && <Handmade draft={draft} onDraft={onDraft} />}
+          {refusalOf(name) && (
+            <div class="field" role="alert">
+              <span class="error">{`${labelOf(name)}: ${refusalOf(name)}`}</span>
+            </div>
+          )}
+        </Fragment>
+      );
     const isKept = keptSecrets.includes(name);
     return (
       <Fragment key={name}>
@@ -116,12 +134,21 @@ function FieldsDialog({ kind, fields, item, controls = {}, onSubmit, children, .
       </Fragment>
     );
   };
+  const entries = Object.entries(declared.fields).filter(([name]) => shown.includes(name));
+  const folded = entries.filter(([name, field]) => isFolded(name, field, item ?? {}));
   return (
     <ActionDialog {...dialog} canSubmit={canSubmit} onSubmit={submit}>
       {children}
-      {Object.entries(declared.fields)
-        .filter(([name]) => shown.includes(name))
-        .map(controlOf)}
+      {entries.filter((entry) => !folded.includes(entry)).map(controlOf)}
+      {folded.length > 0 && (
+        <Collapsible
+          title={textOf(kind, commonTexts.more)}
+          summary={folded.map(([name]) => labelOf(name)).join(' · ')}
+          hasError={folded.some(([name]) => errorOf(name) !== undefined)}
+        >
+          <div class="column">{folded.map(controlOf)}</div>
+        </Collapsible>
+      )}
       {hasLoss && <CheckField label={textOf(kind, commonTexts.loss)} isChecked={isLossAccepted} onCheck={acceptLoss} />}
     </ActionDialog>
   );

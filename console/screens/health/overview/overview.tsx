@@ -86,7 +86,7 @@ function Home() {
   const { hosts, workloads, problems, operations } = home;
   const isUrgent = problems.value?.some(needsAttention) === true;
   const problemList = <ResourceView of={problems}>{(all) => <ProblemList problems={all} />}</ResourceView>;
-  const ready = hosts.filter((host) => host.health === 'healthy').length;
+  const healthy = hosts.filter((host) => host.health === 'healthy').length;
   return (
     <div class="home">
       <PageHead
@@ -95,8 +95,8 @@ function Home() {
           <>
             {canReadMesh() && (
               <a class="button quiet" href="#/hosts">
-                <Status tone={ready === hosts.length ? 'ok' : 'warn'}>
-                  {homeText('hostsReady', { ready, total: hosts.length })}
+                <Status tone={healthy === hosts.length ? 'ok' : 'warn'}>
+                  {homeText('hostsHealthy', { healthy, total: hosts.length })}
                 </Status>
               </a>
             )}

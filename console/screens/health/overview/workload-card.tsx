@@ -27,7 +27,7 @@ export function StackStatus({ stack, isBadge }: { readonly stack: Stack; readonl
   return (
     <HealthStatus of={stack} isBadge={isBadge}>
       {count > 0 && stack.health !== 'stopped' && <span class="badge">{homeText('stoppedApps', { count })}</span>}
-      {status !== 'deployed' && <Badge tone={stackTones[status]}>{stackText(`status.${status}`)}</Badge>}
+      {status !== 'succeeded' && <Badge tone={stackTones[status]}>{stackText(`status.${status}`)}</Badge>}
     </HealthStatus>
   );
 }

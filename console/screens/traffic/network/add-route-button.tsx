@@ -9,7 +9,7 @@ export const LazyRouteDialog = lazy(async () => (await import('./route-dialog.ts
 export const AddRouteButton = (scope: { readonly stack?: string; readonly app?: string | undefined }) => (
   <IfAllowed permission="route.put">
     <button type="button" onClick={() => openDialog(() => <LazyRouteDialog {...scope} />)}>
-      {t(scope.stack === undefined ? 'route.add' : 'route.addDomain')}
+      {t('route.add')}
     </button>
   </IfAllowed>
 );

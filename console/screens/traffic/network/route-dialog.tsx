@@ -69,7 +69,7 @@ export function RouteDialog({ stack, app: name, route }: RouteDialogProps) {
       )}
     </>
   );
-  const title = t(stack === undefined ? 'route.add' : 'route.addDomain');
+  const title = t('route.add');
   return (
     <ActionDialog
       title={isNew ? title : routeText('edit')}

@@ -12,7 +12,7 @@ import { drafts, isOperationDraftKey, operationDraftKey } from './drafts.ts';
 /**
  * Deploys a new app, or a new version of an app with `#/deploy?stack=…&app=…&version=…`. With `after=OPERATION`, the form starts
  * from the input of that operation, so that the user can fix it and retry. Input is saved as a draft until it is deployed.
- * `image=…` fills in the image of a new app, and `#/deploy/example` fills in a whole example.
+ * `image=…` fills in the image of a new app, `mode=cron` makes it a cron job, and `#/deploy/example` fills in a whole example.
  */
 export function DeployScreen() {
   const { parts, query } = route.value;
@@ -20,13 +20,15 @@ export function DeployScreen() {
   const [stack, app] = [query.get('stack') ?? '', query.get('app') ?? ''];
   const [cluster, version, after] = [query.get('cluster'), query.get('version'), query.get('after')];
   const image = query.get('image') ?? '';
-  const draftKey = after === null ? [stack, app, cluster].join(' ') + image : operationDraftKey(after);
+  const preset = query.get('mode') === 'cron' ? dailyJob : undefined;
+  const draftKey =
+    after === null ? [stack, app, cluster].join(' ') + image + (preset?.mode ?? '') : operationDraftKey(after);
   const props = { stack, app, draftKey, onReset: () => reset() };
   const key = `${draftKey} ${version} ${resetCount}`;
   if (parts[1] === 'example')
     return <DeployForm key={`example ${resetCount}`} title={t('deploy.title')} {...props} {...example} />;
   if (stack === '' || app === '')
-    return <DeployForm key={key} title={t('deploy.title')} {...props} request={{ spec: { image } }} />;
+    return <DeployForm key={key} title={t('deploy.title')} {...props} request={{ ...preset, spec: { image } }} />;
   return <Redeploy key={key} {...props} cluster={cluster} version={version} />;
 }
 
@@ -36,6 +38,8 @@ const example = {
   draftKey: 'example',
   request: { spec: { image: 'nginx:alpine' }, routes: ['80'] },
 };
+
+const dailyJob = { mode: 'cron', schedule: '0 3 * * *' } as const;
 
 const blank = { spec: { image: '' } };
 

@@ -1,7 +1,8 @@
 import { Locale } from 'typebox/system';
 import type { Errors } from 'typebox/value';
 import { APP_NAME_PATTERN, NAME_PATTERN } from '../../../../protocol/foundation/names.ts';
-import { formatBytes, formatCores, writeDuration } from '../../../../protocol/units.ts';
+import { formatBytes, formatCores } from '../../../../protocol/units.ts';
+import { formatRate, spellDuration } from '../../../format/quantity.ts';
 import { language, t } from '../../../text/text.ts';
 
 type SchemaError = ReturnType<typeof Errors>[number];
@@ -26,7 +27,8 @@ function describePattern(pattern: string | RegExp, pointer: string): string {
 
 function quantity(limit: number | bigint, pointer: string): string {
   const number = Number(limit);
+  if (pointer.endsWith('BytesPerS')) return formatRate(number);
   if (pointer.endsWith('Bytes')) return formatBytes(number);
-  if (pointer.endsWith('Ms')) return writeDuration(number);
+  if (pointer.endsWith('Ms')) return spellDuration(number, language.value);
   return pointer.endsWith('Milli') ? formatCores(number) : String(number);
 }

@@ -61,6 +61,11 @@ export function SpecFields({ app, isEmbedded, ...props }: SpecFieldsProps) {
           {input('cpuReservation', 'deploy.cpuReservation', 'deploy.cpuReservationHint')}
         </div>
       </Panel>
+      {form.mode === 'cron' && (
+        <Panel title={t('cron.schedule')}>
+          <ScheduleControls {...props} />
+        </Panel>
+      )}
       {!isEmbedded && <EnvFields {...props} />}
       <NetworkFields {...props} app={app} />
       <Collapsible
@@ -103,7 +108,7 @@ export function SpecFields({ app, isEmbedded, ...props }: SpecFieldsProps) {
           {input('description', 'column.description', 'deploy.descriptionHint')}
         </div>
       </Collapsible>
-      <ScheduleFields {...props} />
+      {form.mode !== 'cron' && <ScheduleFields {...props} />}
       <FilesFields {...props} app={app} />
       <ExtraFields {...props} />
       <OptionFields {...props} />
@@ -116,21 +121,28 @@ export function SpecFields({ app, isEmbedded, ...props }: SpecFieldsProps) {
 /** Edits the schedule, which makes a new app a cron job. */
 function ScheduleFields(props: FieldsProps) {
   const { schedule, timeZone } = props.form;
-  const { bind, choice, hasError } = fieldsOf(props);
+  const { hasError } = fieldsOf(props);
   return (
     <Collapsible
       title={t('cron.schedule')}
       summary={schedule.trim() === '' ? t('cron.none') : `${schedule} · ${timeZone || 'UTC'}`}
       hasError={hasError('schedule', 'timeZone', 'overlap')}
     >
-      <div class="form-grid">
-        <ScheduleField {...bind('schedule', 'cron.schedule')} isOptional />
-        <TimeZoneField {...bind('timeZone', 'cron.timeZone')} />
-        {choice('overlap', 'cron.overlap', 'cron.overlapHint', [
-          { value: '', label: t('cron.overlap.default') },
-          ...overlaps.map((value) => ({ value, label: t(`cron.overlap.${value}`) })),
-        ])}
-      </div>
+      <ScheduleControls {...props} />
     </Collapsible>
+  );
+}
+
+function ScheduleControls(props: FieldsProps) {
+  const { bind, choice } = fieldsOf(props);
+  return (
+    <div class="form-grid">
+      <ScheduleField {...bind('schedule', 'cron.schedule')} isOptional />
+      <TimeZoneField {...bind('timeZone', 'cron.timeZone')} />
+      {choice('overlap', 'cron.overlap', 'cron.overlapHint', [
+        { value: '', label: t('cron.overlap.default') },
+        ...overlaps.map((value) => ({ value, label: t(`cron.overlap.${value}`) })),
+      ])}
+    </div>
   );
 }

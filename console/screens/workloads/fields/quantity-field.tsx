@@ -3,21 +3,34 @@ import { fieldText } from '../../../text/field-text.ts';
 import { Field } from '../../../ui/field.tsx';
 import '../../../style/fields.css';
 
-export type Unit = 'size' | 'duration' | 'sizeOrPercent' | 'coresOrPercent';
+export type Unit = 'size' | 'rate' | 'duration' | 'sizeOrPercent' | 'coresOrPercent';
 
 const sizeNames: Readonly<Record<string, string>> = { '': 'B', k: 'KiB', m: 'MiB', g: 'GiB', t: 'TiB' };
 const durations = ['ms', 's', 'm', 'h', 'd'] as const;
 
 function choicesOf(unit: Unit): (readonly [string, string])[] {
   if (unit === 'duration') return durations.map((each) => [each, fieldText(`unit.${each}`)]);
+  if (unit === 'rate') return Object.entries(sizeNames).map(([suffix, name]) => [suffix, `${name}/s`]);
   const amounts = unit === 'coresOrPercent' ? { '': fieldText('unit.cores') } : sizeNames;
   return Object.entries(unit === 'size' ? amounts : { '%': '%', ...amounts });
 }
 
+/** Bytes and milliseconds are offered only while a value is in them, for example because the user has typed `500ms`. */
+const isTooSmall = (unit: Unit, suffix: string): boolean =>
+  suffix === 'ms' || (suffix === '' && unit !== 'coresOrPercent');
+
+const usualSuffixes: Readonly<Record<Unit, string>> = {
+  size: 'm',
+  rate: 'm',
+  duration: 's',
+  sizeOrPercent: '%',
+  coresOrPercent: '%',
+};
+
 /** Splits `256m` or `1.5 GiB` into its number and suffix. Returns undefined for any other text, such as `1h30m`. */
 function split(unit: Unit, text: string): readonly [string, string] | undefined {
   const [, amount, typed = ''] = /^([\d.]+)\s*(\D*)$/.exec(text.trim().toLowerCase()) ?? [];
-  const suffix = unit === 'duration' ? typed : typed.replace(/i?b?$/, '');
+  const suffix = unit === 'duration' ? typed : typed.replace(/i?b?(\/s)?$/, '');
   return amount !== undefined && choicesOf(unit).some(([each]) => each === suffix) ? [amount, suffix] : undefined;
 }
 
@@ -37,9 +50,7 @@ interface QuantityProps {
 /** A number and a list of units. It also accepts a number that is typed with its unit. */
 export function QuantityInput({ unit, value, onText, placeholder = '', suffix: usual, ...input }: QuantityProps) {
   const example = split(unit, placeholder);
-  const [chosen, setChosen] = useState(
-    usual ?? example?.[1] ?? (unit === 'size' ? 'm' : unit === 'duration' ? 's' : '%'),
-  );
+  const [chosen, setChosen] = useState(usual ?? example?.[1] ?? usualSuffixes[unit]);
   const [typed, setTyped] = useState<{ readonly text: string; readonly value: string }>();
   const [amount, suffix] = split(unit, value) ?? [value, chosen];
   const change = (text: string, to: string): string => {
@@ -65,11 +76,13 @@ export function QuantityInput({ unit, value, onText, placeholder = '', suffix: u
         disabled={input.readOnly}
         onChange={({ currentTarget }) => change(amount, currentTarget.value)}
       >
-        {choicesOf(unit).map(([each, label]) => (
-          <option key={each} value={each}>
-            {label}
-          </option>
-        ))}
+        {choicesOf(unit)
+          .filter(([each]) => each === suffix || !isTooSmall(unit, each))
+          .map(([each, label]) => (
+            <option key={each} value={each}>
+              {label}
+            </option>
+          ))}
       </select>
     </div>
   );

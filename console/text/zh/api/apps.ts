@@ -53,7 +53,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.unplaceable': '{total} 个副本中有 {count} 个无法放置到任何主机，更改未生效。',
   'apps.host-takes-only': '{host}：只能容纳 {count} 个：{reason}',
   'apps.more-hosts': '以及另外 {count} 台主机',
-  'apps.no-live-hosts': '此集群中没有存活的主机。',
+  'apps.no-live-hosts': '此集群中没有健康的主机。',
   'apps.failed-without-reason': '因未知原因失败',
   'apps.dry-run-timed-out': '试运行超时，请重试。',
   'apps.capacity-app-not-found': '应用“{stack}/{app}”不存在或没有版本。',

@@ -39,7 +39,7 @@ export const certificates: Record<keyof typeof english, string> = {
   'certificates.dns-challenge-failed':
     'ACME 服务器无法验证 {name} 的 TXT 记录。请检查其 DNS 区域是否已委派，以及名称服务器的 53 端口是否开放。服务器报告：{reason}',
   'certificates.provider-failed': 'DNS 提供商未在 {dnsZone} 中发布验证记录。{reason}',
-  'certificates.provider-not-updated': '没有成员更新该 DNS 区域。更新需要多数主机在线。',
+  'certificates.provider-not-updated': '没有成员更新该 DNS 区域。更新需要多数主机可达。',
   'certificates.not-propagated': '以下名称服务器未返回 TXT 记录 {record}：{servers}。',
   'certificates.two-reasons': '{first} 另外：{second}',
   'certificates.challenge-failed':

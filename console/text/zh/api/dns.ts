@@ -30,7 +30,7 @@ export const dns: Record<keyof typeof english, string> = {
   'dns.name-invalid': '“{name}”不是域名。请使用 apps.example.com 这样的名称，且不含通配符。',
   'dns.zone-overlaps': '{zone} 与网格已有的 DNS 区域 {other} 重叠。请使用该 DNS 区域，或将其删除：shoal dns rm {other}',
   'dns.too-few-hosts':
-    '一个 DNS 区域需要两台名称服务器，而合适的主机只有 {count} 台。名称服务器必须在线、未排空、不在 NAT 之后，且没有容器发布 53 端口。添加主机：shoal host add',
+    '一个 DNS 区域需要两台名称服务器，而合适的主机只有 {count} 台。名称服务器必须健康、未排空、不在 NAT 之后，且没有容器发布 53 端口。添加主机：shoal host add',
   'dns.too-few-named': '一个 DNS 区域至少需要两台名称服务器。请指定两台不同的主机。',
   'dns.host-not-found': '没有唯一匹配“{host}”的主机。列出主机：shoal host ls',
   'dns.host-behind-nat': '{host} 位于 NAT 之后，解析器无法访问它。请选择其他主机。',
@@ -59,7 +59,7 @@ export const dns: Record<keyof typeof english, string> = {
   'dns.server-behind-nat': '名称服务器 {name}（{host}）位于 NAT 之后。选择替代主机：shoal dns set {zone}',
   'dns.server-down': '名称服务器 {name}（{host}）已离线。在它恢复之前，解析器会使用其他名称服务器。',
   'dns.too-few-alive':
-    '{total} 台名称服务器中只有 {count} 台在线，全部离线后其名称将无法解析。请启动 {hosts}，或选择其他主机：shoal dns set {zone} --name-server HOST',
+    '{total} 台名称服务器中只有 {count} 台健康，全部不可用后其名称将无法解析。请启动 {hosts}，或选择其他主机：shoal dns set {zone} --name-server HOST',
   'dns.private-addresses':
     '{hosts} 使用私有地址，互联网上的解析器和访客无法访问。只有在所有入口主机都没有公网地址时，访客才会得到私有地址。如果主机有公网地址，请在其 /etc/shoal/env 中设置 SHOAL_PUBLIC_ADDRESS 并重启代理。',
 };

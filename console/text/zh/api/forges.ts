@@ -16,7 +16,7 @@ export const forges = {
   'forges.secret-in-use': '堆栈“{stack}”使用此密钥调用代码托管平台。请先运行：shoal stack forge {stack} --reset',
   'forges.deploying': '正在构建和部署。',
   'forges.deployed': '堆栈“{stack}”的部署 {number} 已成功。',
-  'forges.deployed-with-warnings': '已部署，有 {count} 条警告。查看：shoal stack show {stack}',
+  'forges.deployed-with-warnings': '部署成功，有 {count} 条警告。查看：shoal stack show {stack}',
   'forges.preview-ready': '预览地址：{url}',
   'forges.waiting': '正在等待成员确认计划。参见：shoal stack show {stack}',
   'forges.build-failed': '{services} 的构建失败。参见：shoal stack show {stack}',

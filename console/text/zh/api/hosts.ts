@@ -59,7 +59,7 @@ export const hosts: Record<keyof typeof english, string> = {
   'hosts.event-cluster-set': '已保存集群 {cluster}',
   'hosts.event-token-created': '已创建可供 {count} 台主机使用的加入令牌',
   'hosts.event-token-revoked': '已吊销加入令牌 {id}',
-  'hosts.event-alive': '{host} 在线',
+  'hosts.event-alive': '{host} 可达',
   'hosts.event-dead': '{host} 已失联',
   'hosts.event-left': '{host} 已关机',
   'hosts.event-isolated': '{host} 与大多数主机失去联系。隔离期间它不会重新调度容器',

@@ -64,7 +64,7 @@ export const ingress: Record<keyof typeof english, string> = {
   'ingress.probe-blocked':
     "{from} 无法通过 {address} 的 TCP 端口 {ports} 访问 {host} 的路由。请在云防火墙和 {host} 上放行，例如运行 'ufw allow {port}/tcp' 或 'firewall-cmd --add-port={port}/tcp'（再加上 --permanent 运行一次）。如果是有意限制访问，请同时放行其他主机",
   'ingress.probe-partial': '未从其他主机检查 {host} 的全部路由端口：跳过了 {count} 个',
-  'ingress.probe-alone': '没有其他在线主机，因此未检查 {host} 的防火墙。请从另一台机器尝试连接 TCP 端口 {ports}',
+  'ingress.probe-alone': '没有其他可达的主机，因此未检查 {host} 的防火墙。请从另一台机器尝试连接 TCP 端口 {ports}',
   'ingress.probe-no-response':
     '所询问的主机没有响应，因此未检查 {host} 的防火墙。请从另一台机器尝试连接 TCP 端口 {ports}',
   'ingress.probe-ipv4-only': 'TCP 和 UDP 路由仅支持 IPv4，但 {host} 公布的是 IPv6 地址。请连接该主机的 IPv4 地址',

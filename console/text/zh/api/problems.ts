@@ -42,7 +42,7 @@ export const problems: Record<keyof typeof english, string> = {
   'problems.runs-again': '部署 {number} 已重新运行',
   'problems.not-rolled-back': '堆栈保留了此次部署的更改',
   'problems.partly-deployed': '堆栈只部署了一部分',
-  'problems.nothing-deployed': '堆栈没有生效的部署',
+  'problems.nothing-deployed': '堆栈没有当前部署',
   'problems.app-runs': '应用正在运行版本 {version}',
   'problems.fix-and-deploy': '请修正错误中指出的问题，然后重新部署',
   'problems.fix-and-push': '请修正错误中指出的问题，然后推送新的提交',

@@ -2,7 +2,7 @@ import type { reboots as english } from '../../../../protocol/messages/reboots.t
 
 export const reboots: Record<keyof typeof english, string> = {
   'reboots.offline': '以下成员没有响应：{hosts}。请启动它们，或使用 shoal host reboot --skip-offline',
-  'reboots.no-host': 'Shoal 无法重启 {hosts}。主机必须在线，并且由 install.sh 安装在 systemd 之下。',
+  'reboots.no-host': 'Shoal 无法重启 {hosts}。主机必须可达，并且由 install.sh 安装在 systemd 之下。',
   'reboots.must-wait': '未重启任何主机。请等待{what}，然后重试。',
   'reboots.stopped': '在 {host} 处停止：{reason}。该主机恢复健康后，Shoal 会还原其调度状态。后续主机未受影响。',
   'reboots.cancelled': '当前主机恢复健康后，Shoal 会还原其调度状态。',
@@ -11,7 +11,7 @@ export const reboots: Record<keyof typeof english, string> = {
   'reboots.drain-undone': '其排空被取消，或已恢复调度',
   'reboots.wait-response': '主机响应',
   'reboots.wait-members': ' {hosts} 恢复健康',
-  'reboots.wait-majority': '更多成员上线：{total} 个成员中有 {alive} 个在线，重启会失去多数',
+  'reboots.wait-majority': '更多成员：{total} 个成员中有 {alive} 个可达，重启会失去多数',
   'reboots.wait-mesh-upgrade': '网格升级结束',
   'reboots.wait-drain': '容器和数据迁移',
   'reboots.wait-job': '任务 {app} 结束',

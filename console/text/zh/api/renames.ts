@@ -6,7 +6,7 @@ export const renames = {
   'renames.busy': '{title} 正在进行。请在其结束后重试。查看进度：shoal op watch {id}',
   'renames.building': '堆栈“{stack}”有构建正在进行。请在其结束后重试。',
   'renames.waiting': '正在等待备份或该堆栈的其他操作结束',
-  'renames.no-majority': '重命名需要多数成员在线。请检查成员：shoal host ls',
+  'renames.no-majority': '重命名需要多数成员可达。请检查成员：shoal host ls',
   'renames.host-down':
     '这些主机已离线，可能仍在使用堆栈“{stack}”的数据：{hosts}。请恢复它们。若主机已永久丢失，可将其移除（其卷将丢失）：shoal host rm',
   'renames.affinity':
@@ -14,7 +14,7 @@ export const renames = {
   'renames.hidden-affinity': '网格管理员的某个应用有引用堆栈“{stack}”的亲和性规则。请让网格管理员移除该规则。',
   'renames.restart': '这些应用会停止，然后以新名称带着原有数据再次启动：{apps}；期间它们不可用。',
   'renames.restart-linked': '这些应用使用该堆栈的数据库；它们会重启以获取新地址：{apps}。',
-  'renames.kept': '自定义域名和端口保持不变。Compose 项目仍为“{project}”，因此镜像、网络和卷的名称不变。',
+  'renames.kept': '使用自有域名或端口的路由保持不变。Compose 项目仍为“{project}”，因此镜像、网络和卷的名称不变。',
   'renames.previews': '这些预览的名称和 URL 保持不变：{names}。',
   'renames.mentions': '在堆栈“{stack}”中，以下位置含有将要改变的名称：{places}；请在重命名后更新。',
   'renames.variable': '变量 {name}',

@@ -23,7 +23,7 @@ export const volumes = {
   'volumes.plugin-unresponsive': '卷插件 {driver} 在 {host} 上没有响应。请检查其存储，或在该主机上重启它。',
   'volumes.plugin-disconnected':
     '卷插件 {driver} 已重启，{app} 在 {host} 上的副本无法读取文件。重新挂载：shoal restart {app}',
-  'volumes.plugin-nowhere': '没有存活的主机具备可用的卷插件 {driver}。查看各主机：shoal volume plugin ls',
+  'volumes.plugin-nowhere': '没有健康的主机具备可用的卷插件 {driver}。查看各主机：shoal volume plugin ls',
   'volumes.plugin-failed': '卷插件 {driver} 无法提供卷 "{volume}"：{reason}',
   'volumes.plugin-name-taken': '此主机上存在 Docker 卷 "{name}"，但它不属于卷插件 {driver}。请将其删除。',
   'volumes.event-plugin-ready': '卷插件 {driver} 在 {host} 上已可用',

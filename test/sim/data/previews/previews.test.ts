@@ -198,7 +198,7 @@ it('counts the warnings of a push in its status', () =>
     const commit = shop.repository.commit({ 'compose.yaml': composeOf('working_dir: "/app/$UNSET"') });
     expect(await shop.shows(commit, 'succeeded')).toMatchObject({
       // The other one says that web stops first, because of its volume.
-      description: 'Deployed with 2 warnings. See: shoal stack show shop',
+      description: 'The deploy has succeeded with 2 warnings. See: shoal stack show shop',
     });
   }));
 

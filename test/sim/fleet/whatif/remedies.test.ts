@@ -194,7 +194,7 @@ it('counts hosts that are down already, and never calls the loss of the last hos
   mesh.kill(3);
   await mesh.until('both are dead', () => platform.hosts().filter(({ status }) => status === 'dead').length === 2);
   expect(await fails('host whatif h2')).toContain('h2 is down already');
-  expect(await cli('host whatif')).toMatch(/Only one host is up.*in addition to h2, h3/s);
+  expect(await cli('host whatif')).toMatch(/Only one host is reachable.*in addition to h2, h3/s);
 });
 
 it('follows a database link', () =>

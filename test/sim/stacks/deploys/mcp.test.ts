@@ -106,7 +106,7 @@ it('builds, deploys, inspects and rolls back a project, and audits that', async 
   expect(await call('overview')).toMatch(/shop +healthy/);
   const [operation] = /op_\w+/.exec(await call('stack', { stack })) ?? [];
   expect(await call('operation', { operation })).toContain('succeeded');
-  expect(await call('wait', { stack })).toContain('done');
+  expect(await call('wait', { stack })).toContain('succeeded');
   expect(await call('events', { stack })).toContain('stack.deploy');
   await call('problems', { stack });
   await call('metrics', { stack, app: 'web' });

@@ -47,7 +47,7 @@ describe('the problem of a deploy that does not fit', () => {
   });
 
   it('reports that no host is alive', () => {
-    expect(detailOf(1, outcome(1, {}))).toContain('No host is alive in this cluster.');
+    expect(detailOf(1, outcome(1, {}))).toContain('No host in this cluster is healthy.');
   });
 
   it('limits the number of hosts listed', () => {
