@@ -6,6 +6,13 @@ export const isDeployedFromSource = ({ operationId, git }: Stack): boolean => (o
 /** Returns the apps that a stack's source has created. */
 export const sourceAppsOf = ({ apps }: Stack): Stack['apps'] => apps.filter(({ isFromSource }) => isFromSource);
 
+/** Checks whether the form for a new stack must refuse this stack's name. After a failed first deploy, the same form makes the next try. */
+export function isNameTaken(stack: Stack): boolean {
+  const { git, status, deploy } = stack;
+  const isNextTry = git === undefined && status === 'failed' && deploy === undefined;
+  return isDeployedFromSource(stack) && !isNextTry;
+}
+
 /** Returns one word for how a stack's last deploy ended, or for what is happening to the stack instead. */
 export function deployStatusOf({ status, lastDeploy }: Pick<Stack, 'status' | 'lastDeploy'>) {
   const isSettled = status === 'deployed' || status === 'empty';

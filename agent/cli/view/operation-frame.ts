@@ -1,5 +1,6 @@
 import type { Hold, StepRow } from '../../../protocol/foundation/step-rows.ts';
 import { holdOf, mostUrgent, stepRows, urgentFirst } from '../../../protocol/foundation/step-rows.ts';
+import { findMessage } from '../../../protocol/messages/find-message.ts';
 import { isMoveOperation, type Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Step } from '../../../protocol/schemas/foundation/operation-step.ts';
 import { formatDuration } from '../../../protocol/units.ts';
@@ -16,6 +17,8 @@ export interface FrameContext {
   readonly paint: Paint;
   readonly isUnicode: boolean;
 }
+
+const OUTPUT_LINES = 8;
 
 const LOOKS: Readonly<Record<Step['state'], readonly [tone: Tone, unicode: string, ascii: string]>> = {
   pending: ['plain', '·', '.'],
@@ -37,14 +40,26 @@ export function operationFrame(operation: Operation, context: FrameContext): str
   const age = formatAge(operation.createdAt, Date.parse(operation.finishedAt ?? '') || nowMs);
   const rows = stepRows(operation);
   const notesBeside = (steps: readonly StepRow[]) => noteLines(operation, steps, (hold) => holdText(hold, nowMs));
-  const shown = mostUrgent(rows, Math.max(1, height - 3 - notesBeside([]).length));
+  const output = outputLines(rows);
+  const shown = mostUrgent(rows, Math.max(1, height - 3 - notesBeside([]).length - output.length));
   return [
     `${paint('strong', operationTitle(operation))}  ${paint('dim', `${operation.id}  ${age}`)}`,
     ...rowLines(shown, context),
-    ...notesBeside(shown).map((line) => `  ${paint('dim', line)}`),
+    ...[...notesBeside(shown), ...output].map((line) => `  ${paint('dim', line)}`),
     ...(shown.length < rows.length ? [paint('dim', `  and ${rows.length - shown.length} more`)] : []),
     `${operation.done}/${operation.total} done${summary(operation)}`,
   ];
+}
+
+/** Returns the end of the output that a step under way quotes. Its own row has room only for the start. */
+function outputLines(rows: readonly StepRow[]): string[] {
+  for (const row of rows.filter(({ state }) => state === 'running' || state === 'waiting')) {
+    const output = findMessage(row.codedDetail, 'stacks.last-output', 'runtime.with-last-output')?.params.output;
+    if (typeof output !== 'string') continue;
+    const lines = output.trim().split('\n').slice(-OUTPUT_LINES);
+    return [`${titleOfStep(row)}, last output:`, ...lines.map((line) => `  ${printableLine(line)}`)];
+  }
+  return [];
 }
 
 function rowLines(rows: readonly StepRow[], context: FrameContext): string[] {

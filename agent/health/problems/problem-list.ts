@@ -189,7 +189,7 @@ function complete(finding: Finding, { records, view, nowMs, ageMs }: CheckedStat
   const severity = (finding.isPlanned && !isEstablished) || isMuted(finding, records) ? 'info' : usualSeverity;
   const since = at ?? timestamp({ nowMs: starts[startKeyOf(id, severity === 'info')] ?? nowMs });
   const isGone = stack !== undefined && !(app ? readApp(records, stack, app) : readStack(records, stack));
-  // A first deploy that fails leaves no stack or app, and is listed for a while all the same.
+  // The failed first deploy of a single app leaves no app, and is listed for a while all the same.
   const isOver = finding.isOver || (at !== undefined && isGone && (kind !== 'deploy.failed' || ageMs(at) > RECENT_MS));
   // Its secrets went with it, so they can no longer be masked.
   const hidden = isGone && {

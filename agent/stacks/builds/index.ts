@@ -29,7 +29,7 @@ import { isActive } from './core/progress.ts';
 import { withoutSecrets } from './core/queue.ts';
 import type { BuildsDeps, BuildsModuleDeps } from './deps.ts';
 import { remoteOf, resolveRef } from './git-remote.ts';
-import { createFirstDeployCheck, findBuildProblems, findDeployProblems } from './problems.ts';
+import { findBuildProblems, findDeployProblems } from './problems.ts';
 import type { QueueId } from './records.ts';
 import { buildRecords, definitionRecords, queueIn, queueKey, queuePrefix } from './records.ts';
 import { buildRoutes } from './routes/builds.ts';
@@ -45,7 +45,6 @@ export const buildsModule = {
   routes: [definitionRoutes, buildRoutes, uploadRoutes],
   adds: {
     problemCheck,
-    firstDeploys: problemCheck,
     putDefinition: commandHandler('build-definition.put'),
     deleteDefinition: commandHandler('build-definition.delete'),
     submitBuild: commandHandler('build.upload', 'build.commit'),
@@ -104,7 +103,6 @@ export function createBuildsModule(base: BuildsModuleDeps) {
   };
   const definitionsOf = (stack: string) => records.list(definitionRecords.prefix(stack)).map(({ value }) => value);
   const adds: Implementations<typeof buildsModule.adds> = {
-    firstDeploys: createFirstDeployCheck(deps.catalog),
     problemCheck: (state) => [...findDeployProblems(state), ...findBuildProblems(state)],
     putDefinition: (command, context) => putDefinition(deps, command, context),
     deleteDefinition: (command, context) => deleteDefinition(deps, command, context),

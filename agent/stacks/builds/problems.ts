@@ -1,14 +1,9 @@
-import { operationName } from '../../../protocol/foundation/operation-messages.ts';
 import { findMessage, withoutMessage } from '../../../protocol/messages/find-message.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/message.ts';
-import { isSequential } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Build } from '../../../protocol/schemas/stacks/build.ts';
 import type { DeployRecord } from '../../../protocol/schemas/stacks/deploy.ts';
 import { queueName } from '../../../protocol/stacks/build-summary.ts';
-import type { Catalog } from '../../foundation/catalog/catalog.ts';
-import { RecordIndex } from '../../foundation/catalog/record-index.ts';
-import { operationRecords } from '../../foundation/catalog/records.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
 import { FAILURE_LISTED_MS } from '../../foundation/hosts/problems.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
@@ -111,33 +106,6 @@ export function* findDeployProblems({ records, ageMs }: CheckedState): Generator
       };
     }
   }
-}
-
-/** Returns the check that finds failed first deploys. They remove their stack, and with it their history. */
-export function createFirstDeployCheck(catalog: Catalog) {
-  const byStack = new RecordIndex(catalog, operationRecords.prefix(), (operation) =>
-    isSequential(operation) && operation.stack ? [operation.stack] : [],
-  );
-  return function* ({ records }: CheckedState): Generator<Finding> {
-    for (const stack of byStack.terms().filter((name) => records.get(stackRecords.key(name)) === undefined)) {
-      const latest = byStack.get(stack).at(-1)?.value;
-      if (latest?.kind !== 'stack-deploy' || latest.state !== 'failed') continue;
-      const { id, problem, finishedAt: at = latest.createdAt } = latest;
-      yield {
-        kind: 'deploy.failed',
-        key: id,
-        stack,
-        operationId: id,
-        message: msg('problems.operation-failed', { operation: operationName(latest) }),
-        evidence: optionalMessage(problem),
-        isMasked: findMessage(optionalMessage(problem), 'stacks.app-failed') !== undefined,
-        outcome: msg('problems.nothing-deployed'),
-        advice: msg('problems.fix-and-deploy'),
-        next: { operation: 'getOperation', params: { operation: id } },
-        at,
-      };
-    }
-  };
 }
 
 /** Finds the repositories that cannot be read, and the builds that have failed. Those of a push are part of its deploy. */

@@ -9,26 +9,27 @@ import { isActive } from '../../../protocol/workloads/run-state.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { failureOf, LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { routeIdOf } from '../../traffic/ingress/core/route-decisions.ts';
-import { lateMessage } from '../../workloads/apps/core/deploy/lifecycle.ts';
+import { lateMessage, wrongPortMessage } from '../../workloads/apps/core/deploy/lifecycle.ts';
 import { readAppOperation } from '../../workloads/apps/core/operations.ts';
 import { appRecords, runRecords } from '../../workloads/apps/records.ts';
-import { HEALTHY_DEADLINE_MS } from '../../workloads/runtime/core/startup.ts';
+import { ELSEWHERE_MS, HEALTHY_DEADLINE_MS } from '../../workloads/runtime/core/startup.ts';
+import type { AppStarts } from './app-starts.ts';
 import {
   type AppChanges,
   type ChangeSet,
+  isChecked,
   type PinnedApp,
   publishedPortsOf,
   type RouteChoices,
 } from './core/change-set.ts';
-import { isAwaited, isMet, mayTryAgain, RETRY_DELAYS_MS } from './core/dependencies.ts';
+import { isAwaited, isMet } from './core/dependencies.ts';
 import { firstStartOf } from './core/first-starts.ts';
 import { isProtected, readRoute } from './core/plan-routes.ts';
-import type { AppProgress } from './core/progress.ts';
-import { appOf, appsOf, progressOf } from './core/progress.ts';
+import { appOf, progressOf } from './core/progress.ts';
 import { releaseCommandsBefore } from './core/release-command-order.ts';
 import { blamingApp } from './delete-parts.ts';
 import type { StacksDeps } from './deps.ts';
-import { jobFailure, withLastOutput } from './last-output.ts';
+import { jobFailure, showCrashes, withLastOutput } from './last-output.ts';
 import { onStack, type StackStep } from './stack-step.ts';
 
 const summaries = {
@@ -39,18 +40,25 @@ const summaries = {
 } as const;
 
 interface Attempt {
+  readonly starts: AppStarts;
   /** True if it has failed because a new app may only have started too early. */
   isRepeated: boolean;
 }
 
 /** Returns the step that deploys one app. */
-export function deployAppStep(deps: StacksDeps, changes: ChangeSet, app: PinnedApp, planned: AppChanges) {
-  const attempt: Attempt = { isRepeated: false };
+export function deployAppStep(
+  deps: StacksDeps,
+  changes: ChangeSet,
+  app: PinnedApp,
+  planned: AppChanges,
+  starts: AppStarts,
+) {
+  const attempt: Attempt = { starts, isRepeated: false };
   const work = (step: StackStep) => {
     attempt.isRepeated = false;
     return blamingApp(step, app.name, deployApp(step, changes, app, planned, attempt));
   };
-  // The next attempt begins with a wait of its own.
+  // An attempt waits for the next one itself.
   return [`deploy ${app.name}`, onStack(deps, work), { retry: () => (attempt.isRepeated ? 0 : undefined) }] as const;
 }
 
@@ -69,18 +77,21 @@ async function deployApp(
     scope.summary = { message: msg('stacks.not-started'), isSkipped: true };
     return;
   }
-  if (scope.attempt > 1) await awaitOtherStarts(step);
+  const beganMs = step.deps.clock.monotonicMs();
+  attempt.starts.begin(name, startsContainers(step, app));
   // Recorded first, so that a revert also covers a deploy whose response was lost.
   scope.begin();
   if (change === 'recreate') await step.perform('recreate', [{ kind: 'app.delete', stack, app: name }]);
   await stopRuns(step, name, ({ id }) => planned.replacedRuns.includes(id));
   const operationId = await step.send('deploy', { ...planned.deploy, spec });
   await addEarlyRoutes(step, planned);
-  const failure = await failureOf(scope.join(operationId, firstStartDeadline(step, app)));
-  step.signal.throwIfAborted();
-  const hasExited = failure?.code === 'container-exited' && spec.restartRules?.maxAttempts === undefined;
-  attempt.isRepeated = hasExited && mayTryAgain(appOf(step.operation, name), appsOf(step.operation));
-  if (failure !== undefined) throw attempt.isRepeated ? failure : await withLastOutput(step, name, failure);
+  const failure = await awaitRollout(step, app, operationId);
+  if (failure !== undefined) {
+    const hasExited = failure.code === 'container-exited' && spec.restartRules?.maxAttempts === undefined;
+    if (hasExited && change === 'create')
+      attempt.isRepeated = await attempt.starts.awaitNextAttempt(step, name, beganMs, failure);
+    throw failure;
+  }
   if (change === 'unchanged') await restartIfGivenUp(step, name);
   await addRoutes(
     step,
@@ -88,21 +99,50 @@ async function deployApp(
   );
   await checkPortsOfRunning(step, planned, operationId);
   if (app.mode === 'job') await awaitJob(step, changes, name, operationId);
+  attempt.starts.markReady(name, app.mode === 'job' || isChecked(changes, app));
   if (change !== 'remove') scope.summary = { message: msg(summaries[change]) };
 }
 
-/** Delays another attempt. The delay counts from when the other apps have started, however long their images take to pull. */
-async function awaitOtherStarts(step: StackStep): Promise<void> {
-  const { scope, deps } = step;
-  let dueMs: number | undefined;
-  const isDue = () => {
-    const isStarting = ({ state, change, attempts }: AppProgress) =>
-      state === 'running' && change === 'create' && attempts === 1;
-    if (dueMs === undefined && !appsOf(step.operation).some(isStarting))
-      dueMs = deps.clock.monotonicMs() + (RETRY_DELAYS_MS[scope.attempt - 2] ?? 0);
-    return dueMs !== undefined && deps.clock.monotonicMs() >= dueMs;
+/** Checks whether a deploy waits for containers of an app. An unchanged app can still be in the first start of an earlier deploy. */
+function startsContainers({ deps, stack, operation }: StackStep, { name, mode }: PinnedApp): boolean {
+  if (appOf(operation, name).change !== 'unchanged') return mode !== 'cron';
+  return firstStartOf(deps.records, stack, name, deps.view.containersOf(stack, name)) !== undefined;
+}
+
+/** Waits for the operation of an app, and shows its crashes meanwhile. Returns its failure, with the last output. */
+async function awaitRollout(
+  step: StackStep,
+  app: PinnedApp,
+  operationId: OperationId | undefined,
+): Promise<ShoalError | undefined> {
+  const checkDeadline = firstStartDeadline(step, app);
+  const checkPort = wrongPortCheck(step, app);
+  const crashes = showCrashes(step, app.name, operationId);
+  const check = () => {
+    crashes.check();
+    checkDeadline();
+    checkPort();
   };
-  await scope.wait(msg('stacks.retrying'), isDue, LONG_TIMEOUT);
+  const failure = await failureOf(step.scope.join(operationId, check));
+  crashes.stop();
+  step.signal.throwIfAborted();
+  return failure && withLastOutput(step, app.name, failure);
+}
+
+/**
+ * Returns a check that throws if a first start listens only on other ports than that of its route. Each deploy waits a minute itself,
+ * because it may have corrected the route of a container that an earlier one has left running.
+ */
+function wrongPortCheck({ deps, stack, operation }: StackStep, { name, rollout }: PinnedApp): () => void {
+  const { records, view, clock } = deps;
+  const sinceMs = clock.monotonicMs();
+  return () => {
+    // The apps of a fork or an adoption have worked with their ports.
+    if (operation.kind !== 'stack-deploy' || clock.monotonicMs() - sinceMs < ELSEWHERE_MS) return;
+    const container = firstStartOf(records, stack, name, view.containersOf(stack, name));
+    const reason = container && wrongPortMessage(container, rollout?.healthyDeadlineMs ?? HEALTHY_DEADLINE_MS);
+    if (reason !== undefined) throw new ShoalError('container-unhealthy', reason);
+  };
 }
 
 /** Returns a check that throws once this deploy has waited too long for a first start. The app's own operation goes on. */

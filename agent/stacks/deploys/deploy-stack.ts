@@ -7,8 +7,9 @@ import type { CatalogView, Write } from '../../foundation/catalog/core/verdict.t
 import type { Op } from '../../foundation/operations/op.ts';
 import { failureOf, LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { whatIsLeftIn } from '../../workloads/apps/check-stack-empty.ts';
-import { hasSettings, previewParentOf } from '../../workloads/apps/core/stacks.ts';
+import { hasSettings } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
+import { AppStarts } from './app-starts.ts';
 import type { ChangeSet } from './core/change-set.ts';
 import { pausesOnFailure } from './core/crashes.ts';
 import { finishWrites } from './core/finish-writes.ts';
@@ -111,15 +112,17 @@ function checkNoCrash(deps: StacksDeps, { stack, record }: Op<StackInput>, chang
 const namesOf = (objects: readonly { readonly name: string }[] = []): string[] => objects.map(({ name }) => name);
 
 /** Returns a step for each app and each release command. They start together, and each waits for its turn. */
-const appStepsOf = (deps: StacksDeps, changes: ChangeSet) =>
-  changes.document.apps.flatMap((app, index) => {
+function appStepsOf(deps: StacksDeps, changes: ChangeSet) {
+  const starts = new AppStarts(deps.clock);
+  return changes.document.apps.flatMap((app, index) => {
     const planned = changes.apps[index];
     const releaseCommand = changes.releaseCommands?.find((each) => each.app === app.name);
     return [
       ...(releaseCommand ? [releaseCommandStep(deps, changes, releaseCommand)] : []),
-      ...(planned ? [deployAppStep(deps, changes, app, planned)] : []),
+      ...(planned ? [deployAppStep(deps, changes, app, planned, starts)] : []),
     ];
   });
+}
 
 /** Says what a failure has left behind, and returns the writes that end the deploy. */
 function endDeploy(deps: StacksDeps, op: Op<StackInput>, changes: ChangeSet): Write[] {
@@ -129,8 +132,8 @@ function endDeploy(deps: StacksDeps, op: Op<StackInput>, changes: ChangeSet): Wr
   if (problem === undefined) return finishWrites(records, operation, { isEmpty: false });
   const { notes = [], revertedTo } = isCommitted ? {} : outcomeOfUndo(deps, operation, changes);
   for (const note of [...restoreAdviceOf(deps, operation), ...notes]) op.note(note);
-  // A preview is deleted by its parent. A failed first deploy keeps the settings that a user gave the stack.
-  const isUndone = changes.rollsBack && !isCommitted && (kind === 'stack-fork' || !hasSettings(records, stack));
-  const isEmpty = isUndone && previewParentOf(records, stack) === undefined && whatIsLeftIn(deps, stack) === undefined;
+  // A failed fork or adoption deletes the stack that it has created. Any other stack stays for the next try.
+  const isDiscarded = kind === 'stack-fork' || (kind === 'stack-adopt' && !hasSettings(records, stack));
+  const isEmpty = isDiscarded && changes.rollsBack && !isCommitted && whatIsLeftIn(deps, stack) === undefined;
   return finishWrites(records, operation, { revertedTo, isEmpty });
 }

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { findMessage } from '../../../protocol/messages/find-message.ts';
 import { fromDetail, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
@@ -27,13 +28,44 @@ export async function withLastOutput(
 ): Promise<ShoalError> {
   const { platform } = deps;
   const { code, codedMessage, message } = failure;
-  if (!code.startsWith('container-') || JSON.stringify(codedMessage).includes('runtime.with-last-output'))
-    return failure;
+  if (!code.startsWith('container-')) return failure;
+  if (findMessage(codedMessage, 'runtime.with-last-output'))
+    return new ShoalError(code, maskOutput(deps, stack, codedMessage));
   const isNamed = ({ container }: LogEntry) => message.includes(container);
   const output =
     (await readOutput(() => platform.logs({ stack, app }, LOG_OPTIONS, signal), isNamed)) ||
     (await readOutput(() => platform.previousLogs({ stack, app }, LOG_OPTIONS, signal), isNamed));
   return new ShoalError(code, maskOutput(deps, stack, joined(codedMessage, output)));
+}
+
+/** Shows the latest crash of an app's new containers in its step, with their last output. Call `check` while the step waits for the app. */
+export function showCrashes(step: StackStep, app: string, operationId: string | undefined) {
+  const { deps, stack, signal, scope } = step;
+  let shownAt = '';
+  let isReading = false;
+  let isStopped = false;
+  const show = async (name: string, reason: Message) => {
+    isReading = true;
+    const isOwn = ({ container }: LogEntry) => container === name;
+    const output = await readOutput(() => deps.platform.logs({ stack, app }, LOG_OPTIONS, signal), isOwn);
+    const status = joined(msg('stacks.restarting', { name, reason }), output);
+    if (!isStopped && !signal.aborted) scope.progress({ status: maskOutput(deps, stack, status) });
+    isReading = false;
+  };
+  return {
+    check(): void {
+      const { name = '', lastCrash } =
+        deps.view
+          .containersOf(stack, app)
+          .find((each) => each.operationId === operationId && (each.lastCrash?.at ?? '') > shownAt) ?? {};
+      if (lastCrash === undefined || isReading) return;
+      shownAt = lastCrash.at;
+      void failureOf(show(name, fromDetail(lastCrash)));
+    },
+    stop(): void {
+      isStopped = true;
+    },
+  };
 }
 
 const joined = (reason: Message, output: string): Message =>

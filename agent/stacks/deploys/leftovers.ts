@@ -3,7 +3,7 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import { fromAllContainers } from '../../../protocol/workloads/extra-containers.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { knownFixOf } from '../../workloads/runtime/core/known-fix.ts';
-import { type ChangeSet, publishedPortsOf } from './core/change-set.ts';
+import { type ChangeSet, isChecked } from './core/change-set.ts';
 import { appsToKeep, firstStartOf, hasData } from './core/first-starts.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
 import type { StackRun } from './core/operation-types.ts';
@@ -16,6 +16,7 @@ const startingApps = ({ records, view }: StacksDeps, stack: string, { apps }: Ch
 /** Checks whether a first start has a route or a health check that can never work, so that waiting would not help. */
 function needsFix({ records, view }: StacksDeps, stack: string, name: string): boolean {
   const container = firstStartOf(records, stack, name, view.containersOf(stack, name));
+  if (container?.wrongPort !== undefined) return true;
   // Without a health check or a route to wait for, it counts as ready at its deadline.
   return container?.health !== 'none' && knownFixOf(optionalMessage(container?.reason)) !== undefined;
 }
@@ -69,10 +70,9 @@ function removedUnchecked({ records }: StacksDeps, operation: StackRun, changes:
   const { stack, kind } = operation;
   if (kind === 'stack-adopt') return [];
   return changes.document.apps.flatMap((app) => {
-    const { name, spec, mode } = app;
+    const { name, mode } = app;
     const { change, state } = appOf(operation, name);
     const isRemoved = change === 'create' && state === 'done' && readApp(records, stack, name) === undefined;
-    const isChecked = (spec.health ?? spec.imageHealth) !== undefined || publishedPortsOf(changes, name).length > 0;
-    return isRemoved && !isChecked && mode !== 'cron' && hasData(records, stack, app) ? name : [];
+    return isRemoved && !isChecked(changes, app) && mode !== 'cron' && hasData(records, stack, app) ? name : [];
   });
 }

@@ -18,7 +18,7 @@ import { union } from './core/inventory.ts';
 import { databasesOf, otherAppsOf } from './core/others.ts';
 import { deploysOf, withGit } from './core/push-states.ts';
 import { stackHealthOf } from './core/stack-health.ts';
-import { runningOperationOf } from './core/stacks.ts';
+import { isFirstDeployUndone, runningOperationOf } from './core/stacks.ts';
 import { manifestsOf } from './core/version-manifests.ts';
 import type { StacksDeps } from './deps.ts';
 import { latestStackApps } from './stored-changes.ts';
@@ -120,7 +120,7 @@ export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
   const history = presentDeploys(records, stack);
   const last = history.find(({ undoneBy }) => undoneBy === history[0]?.number) ?? history[0];
   const deploy = history.find(({ operationId = '' }) => operationId === current?.retained.at(-1));
-  const hasFailed = current?.isIncomplete === true || deploy?.state === 'failed';
+  const hasFailed = current?.isIncomplete === true || isFirstDeployUndone(current) || deploy?.state === 'failed';
   const bin = presentBin(records, record);
   return withGit(records, {
     ...fields,

@@ -2,14 +2,21 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
-import type { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
+import { healthLimits, type ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
 import type { Engine, EngineContainer } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import { pause } from '../../foundation/lib/pause.ts';
-import type { ContainerIdentity, ManagedContainer, Reason, Running } from './core/container.ts';
+import {
+  type ContainerIdentity,
+  FAILURES_MAX,
+  type ManagedContainer,
+  type Reason,
+  type Running,
+} from './core/container.ts';
 import { describeListening } from './core/describe-listening.ts';
-import { healthyDeadlineMs } from './core/startup.ts';
+import { describeExit } from './core/exits.ts';
+import { ELSEWHERE_MS, healthyDeadlineMs } from './core/startup.ts';
 import { seconds } from './core/transitions.ts';
 import { probeAddressOf } from './health-checker.ts';
 import type { Prober } from './prober.ts';
@@ -20,8 +27,6 @@ const LATER_EVERY_MS = 500;
 /** The list of a container's ports is read again after this time. */
 const LISTING_TTL_MS = 1_000;
 const LISTINGS_AT_ONCE = 8;
-/** How long a container may listen only on other ports, if its deploy has changed a port and stopped the old replica. */
-export const ELSEWHERE_MS = 60_000;
 
 /** Returns the pause before closed ports are tried again. */
 export const pollDelayMs = (waitedMs: number): number => (waitedMs < EARLY.untilMs ? EARLY.everyMs : LATER_EVERY_MS);
@@ -49,6 +54,9 @@ interface Wait {
   isPolling: boolean;
   /** Since when it has listened on other ports, on the monotonic clock. */
   elsewhereSinceMs?: number | undefined;
+  wrongPort?: ContainerState['wrongPort'] | undefined;
+  /** When the container has crashed during the wait. */
+  readonly crashesMs: Set<number>;
   detail?: Message;
   isOverdue?: boolean;
   isReadyEarly?: boolean;
@@ -59,7 +67,7 @@ const runOf = ({ lifecycle }: ManagedContainer): Running | undefined =>
 
 /**
  * Keeps a container of a running deploy from being reported as ready until the ports of its routes accept connections, and fails it
- * at its health deadline. A container that was once reported as ready is never held again.
+ * at its health deadline or its third crash. A container that was once reported as ready is never held again.
  */
 export class PortWaiter {
   readonly #deps: PortWaiterDeps;
@@ -94,10 +102,12 @@ export class PortWaiter {
     // The time during which a user holds the container does not count toward its deadline.
     if (wanted === 'stopped' || (lifecycle.phase === 'running' && lifecycle.isPaused === true)) this.#waits.delete(id);
     if (runOf(container) === undefined && this.#waits.get(id)?.isReadyEarly) this.#waits.delete(id);
+    if (lifecycle.phase === 'backoff') this.#countCrash(container);
     if (this.#passed.has(id) || runOf(container) === undefined) return;
     const wait = this.#waits.get(id) ?? {
       sinceMs: this.#deps.clock.monotonicMs(),
       open: new Set(),
+      crashesMs: new Set(),
       ports: [],
       isPolling: false,
     };
@@ -115,10 +125,13 @@ export class PortWaiter {
   report(state: ContainerState): ContainerState {
     const wait = this.#waits.get(state.id);
     if (wait?.isReadyEarly && state.extras === undefined) return { ...state, ready: true };
-    if (wait === undefined || !state.ready) return state;
+    if (wait === undefined) return state;
+    const wrongPort = wait.wrongPort && state.phase === 'running' && { wrongPort: wait.wrongPort };
+    if (!state.ready) return { ...state, ...wrongPort };
     const reason = wait.detail && { code: 'port-closed', ...toDetail(wait.detail, 512) };
     return {
       ...state,
+      ...wrongPort,
       ready: false,
       ...(reason && { health: 'starting', reason }),
       ...(wait.isOverdue && { isOverdue: true }),
@@ -152,6 +165,20 @@ export class PortWaiter {
     return wait.ports.find((port) => !wait.open.has(port));
   }
 
+  /** The state machine allows more crashes, because it counts a container as ready that only waits for its ports. */
+  #countCrash(container: ManagedContainer): void {
+    const { identity, lastCrash, hasBeenReady } = container;
+    const wait = this.#waits.get(identity.containerId);
+    if (wait === undefined || lastCrash === undefined || wait.ports.length === 0) return;
+    if (this.#deps.isWaking?.(identity)) return;
+    wait.crashesMs.add(lastCrash.atMs);
+    const hasOwnLimit = identity.spec.restartRules?.maxAttempts !== undefined;
+    if (wait.crashesMs.size < FAILURES_MAX || !hasBeenReady || hasOwnLimit) return;
+    const detail = msg('health.exited-before-port', { exit: describeExit(container), count: wait.crashesMs.size });
+    // The state machine is in the middle of a step.
+    queueMicrotask(() => this.#deps.fail(identity.containerId, { code: 'container-exited', detail }));
+  }
+
   #passIfReady(container: ManagedContainer): void {
     if (runOf(container)?.isReady === true) this.pass(container.identity.containerId);
   }
@@ -165,6 +192,7 @@ export class PortWaiter {
     for (let run = runOf(container); run !== undefined && isCurrent(); run = runOf(container)) {
       const port = this.#closedPort(container, wait);
       if (port === undefined) {
+        this.#setWrongPort(wait, undefined);
         this.#passIfReady(container);
         wait.isReadyEarly = run.health === 'none' && this.#deps.isWaking?.(container.identity) === true;
         if (run.isReady || wait.isReadyEarly) changed();
@@ -176,6 +204,7 @@ export class PortWaiter {
       if (address !== undefined && (await prober.accepts(address, port, signal))) {
         wait.open.add(port);
         wait.elsewhereSinceMs = undefined;
+        this.#setWrongPort(wait, undefined);
         continue;
       }
       const isEarly = clock.monotonicMs() - wait.sinceMs < EARLY.untilMs;
@@ -190,6 +219,7 @@ export class PortWaiter {
 
   #onClosed(container: ManagedContainer, wait: Wait, port: number, listening: ListeningPorts | undefined): void {
     const { clock, fail, changed, isDownForPortChange } = this.#deps;
+    const { spec } = container.identity;
     const params = { port: String(port), listening: describeListening(port, listening) };
     const nowMs = clock.monotonicMs();
     const open = listening?.ports ?? [];
@@ -201,6 +231,10 @@ export class PortWaiter {
       fail(container.identity.containerId, { code: 'container-unhealthy', detail });
       return;
     }
+    const startPeriodMs = (spec.health ?? spec.imageHealth)?.startPeriodMs ?? 0;
+    const hasRightPort = wait.open.size > 0 || listening?.loopbackPorts.includes(port) === true;
+    const isWrong = elsewhereMs >= ELSEWHERE_MS && nowMs - wait.sinceMs >= startPeriodMs && !hasRightPort;
+    this.#setWrongPort(wait, isWrong ? { port, open: open.slice(0, healthLimits.shownPorts) } : undefined);
     // Until the container is otherwise ready, its health check explains the wait and enforces the deadline.
     if (runOf(container)?.isReady !== true) return;
     const deadlineMs = healthyDeadlineMs(container);
@@ -210,7 +244,7 @@ export class PortWaiter {
       changed();
     }
     if (nowMs - wait.sinceMs < deadlineMs || wait.isOverdue) return;
-    if (container.identity.spec.compose === true) {
+    if (spec.compose === true) {
       wait.isOverdue = true;
       changed();
       return;
@@ -219,6 +253,12 @@ export class PortWaiter {
       code: 'container-unhealthy',
       detail: msg('health.port-never-opened', { ...params, seconds: seconds(deadlineMs) }),
     });
+  }
+
+  #setWrongPort(wait: Wait, wrongPort: Wait['wrongPort']): void {
+    if (JSON.stringify(wrongPort) === JSON.stringify(wait.wrongPort)) return;
+    wait.wrongPort = wrongPort;
+    this.#deps.changed();
   }
 
   /** Returns a run's container as Docker has it, or undefined if Docker does not answer. */

@@ -11,9 +11,9 @@ import { pause } from '../../foundation/lib/pause.ts';
 import { type ContainerIdentity, type ManagedContainer, type Running, SETTLE_MS } from './core/container.ts';
 import { describeListening } from './core/describe-listening.ts';
 import type { ContainerEvent } from './core/messages.ts';
-import { healthyDeadlineMs } from './core/startup.ts';
+import { ELSEWHERE_MS, healthyDeadlineMs } from './core/startup.ts';
 import { probeAddressOf } from './health-checker.ts';
-import { ELSEWHERE_MS, type PortWaiter, pollDelayMs } from './port-waiter.ts';
+import { type PortWaiter, pollDelayMs } from './port-waiter.ts';
 import type { Prober } from './prober.ts';
 
 /** How often the ports are tried after the wait, so that the warning ends when one opens. */

@@ -8,7 +8,7 @@ import { PluginReport } from '../storage/volume-plugin.ts';
 import { HostPath, PathReport } from '../traffic/nat-paths.ts';
 import { containerNetworkFields, Ipv4 } from '../traffic/network.ts';
 import { NetworkReport } from '../traffic/network-health.ts';
-import { ProxyReport } from '../traffic/route-health.ts';
+import { healthLimits, ProxyReport } from '../traffic/route-health.ts';
 import { HeldRoles } from '../workloads/role.ts';
 import {
   AppName,
@@ -47,9 +47,11 @@ const ContainerPhase = Type.Union([
   Type.Literal('removing'),
 ]);
 
+const Port = Type.Integer({ minimum: 1, maximum: 65_535 });
+
 export const PublishedPort = Type.Object({
-  container: Type.Integer({ minimum: 1, maximum: 65_535 }),
-  host: Type.Integer({ minimum: 1, maximum: 65_535 }),
+  container: Port,
+  host: Port,
   protocol: Type.Union([Type.Literal('tcp'), Type.Literal('udp')]),
   /** Absent if the port is published on all addresses. */
   address: Type.Optional(Ipv4),
@@ -136,6 +138,10 @@ export const ContainerState = Type.Object(
     isLeftUnhealthy: Type.Optional(Type.Boolean()),
     /** Present if the container has passed its health deadline, and its host leaves the decision to the app's steward. */
     isOverdue: Type.Optional(Type.Boolean()),
+    /** Present if a deploy waits for the `port` of a route, and the container has listened only on the `open` ports for a minute. */
+    wrongPort: Type.Optional(
+      Type.Object({ port: Port, open: Type.Array(Port, { maxItems: healthLimits.shownPorts }) }),
+    ),
     /** Present if the app has changed writable files: a short hash of each one's container and path. */
     changedFiles: Type.Optional(Type.Array(Type.String({ maxLength: 8 }), { maxItems: limits.changedFiles })),
     /** The restarts that count toward `restartRules.maxAttempts`. */

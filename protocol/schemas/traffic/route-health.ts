@@ -8,6 +8,8 @@ export const healthLimits = {
   skippedItems: 16,
   detailLength: 512,
   listeningPorts: 256,
+  /** How many of a container's ports a message names. */
+  shownPorts: 12,
 } as const;
 
 /** The ports to which an app's routes will send TCP connections once the deploy of its stack has changed them. */

@@ -61,7 +61,7 @@ export const DeployState = Type.Object({
   sourceDigest: hash,
   /** The source of the running deploy. */
   nextSource: Type.Optional(SourceSummary),
-  /** A failed deploy that left apps or data behind. They depend on its variables, so the next deploy starts from its source. */
+  /** A failed deploy whose source the next one starts from: the first, or one that left apps or data behind that depend on its variables. */
   attemptId: hash,
   /** When the stack was given a time to live. Older volumes survive its expiry. */
   temporarySince: Type.Optional(Timestamp),

@@ -30,7 +30,8 @@ export const rollbacksHold = (run: Run) =>
 
 /** Each number is given once, each deploy has the result of its operation, and Shoal rolls back only one that has failed. */
 export const historyIsTrue = (run: Run) =>
-  judgeEach(run, async ({ deploy: current, status }, deploys) => {
+  judgeEach(run, async (stack, deploys) => {
+    const { deploy: current, status } = stack;
     for (const [index, { number, id, state, rollbackTo, cause, previous }] of deploys.entries()) {
       const detail = `deploy ${number} is ${state}`;
       if (number <= (deploys[index - 1]?.number ?? 0) || deploys.findIndex((each) => each.id === id) !== index)
@@ -45,5 +46,15 @@ export const historyIsTrue = (run: Run) =>
     }
     if (current?.state === 'failed' && status === 'deployed')
       return { kind: 'failure not shown', detail: `deploy ${current.number} has failed` };
-    return undefined;
+    return forgottenFirstDeploy(run, stack, deploys);
   });
+
+/** A stack whose first deploy has failed keeps the files of that deploy. A preview gets them from its parent again. */
+async function forgottenFirstDeploy(run: Run, stack: Stack, deploys: readonly Deploy[]): Promise<Doubt | undefined> {
+  const { number, state, operationId } = deploys.at(-1) ?? {};
+  if (state !== 'failed' || operationId === undefined || stack.hasSource || stack.deploy || stack.preview)
+    return undefined;
+  const operation = await run.admin().get('getOperation', { params: { operation: operationId } });
+  if (operation?.kind !== 'stack-deploy' || run.mesh.wasSplitSince(0)) return undefined;
+  return { kind: 'first deploy forgotten', detail: `${stack.name} has no source after deploy ${number}` };
+}

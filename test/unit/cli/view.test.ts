@@ -8,6 +8,7 @@ import { OperationLines } from '../../../agent/cli/view/operation-lines.ts';
 import type { Paint } from '../../../agent/cli/view/paint.ts';
 import { tableLines } from '../../../agent/cli/view/table.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
+import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import { deployOf, HOST, OP, operationOf, step, stepOf } from './operations.ts';
 
 const plain: Paint = (_tone, text) => text;
@@ -99,6 +100,12 @@ describe('the view of an operation with children', () => {
     expect(operationFrame(operationOf('deploy', [], { waiting }), frame)).toContain(
       '  no response from w1; waiting for web to stop (for 10s, at most 30s more)',
     );
+  });
+
+  test('shows the last output of an app that has exited on lines of its own', () => {
+    const detail = toDetail(msg('stacks.last-output', { output: 'starting\nno database' }));
+    const lines = operationFrame(operationOf('deploy', [{ ...stepOf('Deploy web', 'running'), ...detail }]), frame);
+    expect(lines.slice(2, 5)).toEqual(['  Deploy web, last output:', '    starting', '    no database']);
   });
 
   test('does not count undo steps in its summary', () => {

@@ -65,10 +65,10 @@ function requestFieldsOf(git: SourceValues['git'], fields: readonly string[]) {
 }
 
 /** Checks whether a push that this caller has asked for still has to be deployed. */
-function hasOpenPush({ git, hasSource, deploy }: Stack, { me }: Mesh): boolean {
-  if (!hasSource) return true;
+function hasOpenPush({ git, deploy }: Stack, { me }: Mesh): boolean {
+  if (deploy === undefined) return true;
   const { state, createdBy, number = 0 } = git?.push ?? {};
-  const isLatest = number > (deploy?.number ?? 0);
+  const isLatest = number > deploy.number;
   return (state === 'failed' || state === 'waiting') && createdBy === me.id && isLatest;
 }
 

@@ -9,7 +9,6 @@ import { sendToAllHosts } from '../../../foundation/hosts/send-to-all-hosts.ts';
 import type { Op } from '../../../foundation/operations/op.ts';
 import type { StepScope, Steps } from '../../../foundation/operations/step-scope.ts';
 import { failureOf, USUAL_TIMEOUT } from '../../../foundation/operations/steps.ts';
-import { RETRY_DELAYS_MS } from '../../../stacks/deploys/core/dependencies.ts';
 import { actingFor } from '../../../stacks/deploys/core/stack-actor.ts';
 import { keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 import { inTurn } from '../../../stacks/deploys/delete-parts.ts';
@@ -23,6 +22,8 @@ import type { RestoreDeps } from './deps.ts';
 
 /** A database first replays its log. */
 const HEALTHY_MS = 15 * 60_000;
+/** An app that exits is deployed again after these delays, because its database may still be starting. */
+const RETRY_DELAYS_MS = [3_000, 10_000, 20_000];
 /** How long an app that has crashed, or has no container, may take once the others are up. */
 const RECOVERY_MS = 60_000;
 

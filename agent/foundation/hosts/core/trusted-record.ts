@@ -93,7 +93,7 @@ export function trustedRecord(record: HostRecord, { name, labels, assignments, s
 const REPORTED_FIELDS: ReadonlySet<string> = new Set([
   ...(['engineId', 'ports', 'createdAt', 'startedAt'] as const),
   ...(['phase', 'wanted', 'suspendedAt', 'health', 'ready'] as const),
-  ...(['isLeftUnhealthy', 'isOverdue', 'changedFiles', 'pull'] as const),
+  ...(['isLeftUnhealthy', 'isOverdue', 'wrongPort', 'changedFiles', 'pull'] as const),
   ...(['attempts', 'restarts', 'exitCode', 'lastCrash', 'reason', 'extras'] as const),
   ...(['address', 'hostname', 'roles', 'networks', 'networkMode'] as const),
 ] satisfies (keyof ContainerState)[]);

@@ -127,3 +127,7 @@ export const publishedPortsOf = ({ document, apps }: ChangeSet, name: string): n
   ...document.apps.flatMap((app) => (app.name === name ? tcpPortsOf(app.spec) : [])),
   ...(apps.find((app) => app.name === name)?.deploy.routedPorts ?? []),
 ];
+
+/** Checks whether a health check or a published port shows when an app has finished starting. */
+export const isChecked = (changes: ChangeSet, { name, spec }: StackApp): boolean =>
+  (spec.health ?? spec.imageHealth) !== undefined || publishedPortsOf(changes, name).length > 0;

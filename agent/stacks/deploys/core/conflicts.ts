@@ -11,7 +11,7 @@ import { chunkRecords } from '../records.ts';
 import { mergeHistories, withHistory } from './history.ts';
 import { remainingOf } from './inventory.ts';
 import { superseding } from './operation-types.ts';
-import { deployStateWrite, ifRunning } from './stacks.ts';
+import { deployStateWrite, ifRunning, isFirstDeployUndone } from './stacks.ts';
 
 /** Checks whether the change set of a state's latest operation or current deploy is stored. */
 const hasContent = (view: CatalogView, stack: string, state: DeployState | undefined): boolean =>
@@ -19,13 +19,22 @@ const hasContent = (view: CatalogView, stack: string, state: DeployState | undef
     (id) => id !== undefined && view.get(chunkRecords.key(stack, id, 0)) !== undefined,
   );
 
+/** Returns the record whose deploy state holds: the later one, unless that is a failed first deploy and the other side has one that worked. */
+function deployedLast(view: CatalogView, kept: StackRecord, lost: StackRecord): StackRecord {
+  // The history outlives a stack. Without content, its deploys belong to an earlier stack of this name.
+  if (kept.deploys === undefined && !hasContent(view, kept.name, lost.deploys)) return kept;
+  const isLostLater = (lost.changed?.deploysMs ?? 0) > (kept.changed?.deploysMs ?? 0);
+  const later = isLostLater ? lost : kept;
+  const earlier = isLostLater ? kept : lost;
+  const hasWorked = earlier.deploys?.retained.at(-1) !== undefined && hasContent(view, kept.name, earlier.deploys);
+  return hasWorked && isFirstDeployUndone(later.deploys) ? earlier : later;
+}
+
 /** Takes the settings, the deploy state and the stop each from the record that changed them later, and the deploys of both. Returns `kept` itself if that has all. */
 function merge(view: CatalogView, kept: StackRecord, lost: StackRecord, nowMs: number): StackRecord {
-  const { settingsMs = Date.parse(kept.createdAt), deploysMs = 0 } = kept.changed ?? {};
+  const { settingsMs = Date.parse(kept.createdAt) } = kept.changed ?? {};
   const settings = (lost.changed?.settingsMs ?? 0) > settingsMs ? lost : kept;
-  // The history outlives a stack. Without content, its deploys belong to an earlier stack of this name.
-  const isOfThisStack = kept.deploys !== undefined || hasContent(view, kept.name, lost.deploys);
-  const source = isOfThisStack && (lost.changed?.deploysMs ?? 0) > deploysMs ? lost : kept;
+  const source = deployedLast(view, kept, lost);
   const [own = [], other = []] = source === kept ? [kept.history, lost.history] : [lost.history, kept.history];
   const history = mergeHistories(own, other, source.changed?.deploysMs || Date.parse(kept.createdAt), nowMs);
   const isStopLater = lost.createdAt === kept.createdAt && (lost.changed?.stopMs ?? 0) > (kept.changed?.stopMs ?? 0);

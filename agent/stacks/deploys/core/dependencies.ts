@@ -72,15 +72,6 @@ export const isServing = (
   (app.deployments.every(({ replicas }) => replicas <= countFinished(app)) ||
     containers.some((c) => c.appUid === app.uid && c.ready && isReachable(c)));
 
-/** Docker Compose restarts a container until its database is up, and many files rely on that in place of a health check. */
-export const RETRY_DELAYS_MS = [3_000, 10_000, 20_000];
-
-/** Checks whether an app whose containers exited is deployed again. */
-export const mayTryAgain = ({ name, change, attempts }: AppProgress, apps: readonly AppProgress[]): boolean =>
-  change === 'create' &&
-  attempts <= RETRY_DELAYS_MS.length &&
-  apps.some((other) => other.name !== name && other.change === 'create' && other.attempts > 0);
-
 /** The names of the apps that each app depends on. */
 export type Dependencies = ReadonlyMap<string, string[] | undefined>;
 

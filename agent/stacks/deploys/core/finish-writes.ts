@@ -1,7 +1,7 @@
 import type { DeployRecord } from '../../../../protocol/schemas/stacks/deploy.ts';
 import type { DeployState, StackInventory, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
-import { forkOf, markChanged, readStack } from '../../../workloads/apps/core/stacks.ts';
+import { forkOf, markChanged, previewParentOf, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { chunkRecords, settingsRecords } from '../records.ts';
 import { currentDeployOf, stillRetained, withDeploy, withHistory } from './history.ts';
@@ -14,7 +14,8 @@ import { EPOCH } from './stacks.ts';
 // - A deploy that has succeeded is retained for rollbacks, unless it has changed nothing.
 // - The next deploy starts from the source of that one. It starts from the source of a failed deploy if that was the first, or has
 //   left something behind. For example, a database that it has created needs the same password again.
-// - A source counts as removed once a removal or an undo has left none of its apps. Its deploy state stays as long as it has data.
+// - A source counts as removed once a removal has left none of its apps. Its deploy state stays as long as it has data.
+// - The undo of a first deploy removes the source only of a fork, a preview or an adoption. Their next try starts from their origin again.
 // - Saved settings and change sets are deleted once nothing needs them.
 
 /** What the source of a stack had before a deploy. */
@@ -80,6 +81,7 @@ function endingOf(view: CatalogView, operation: StackRun, state: DeployState, re
   const inventory = inventoryAfter(view, stack, state.inventory, reverted);
   // A fork whose removal has failed stays, so that a user can remove it again.
   const isFinalRemoval = kind === 'stack-remove' && !(hasFailed && forkOf(view, stack));
+  const hasOrigin = kind === 'stack-fork' || kind === 'stack-adopt' || previewParentOf(view, stack) !== undefined;
   const keepsDataPaths = Object.keys(inventory.pins).length > 0 && input.volumesSince !== EPOCH;
   return {
     operation,
@@ -88,7 +90,7 @@ function endingOf(view: CatalogView, operation: StackRun, state: DeployState, re
     inventory,
     hasFailed,
     isReverted,
-    isRemoved: inventory.apps.length === 0 && (isFinalRemoval || isReverted),
+    isRemoved: inventory.apps.length === 0 && (isFinalRemoval || (isReverted && hasOrigin)),
     hasData: inventory.volumes.length > 0 || keepsDataPaths,
     isRetained: !hasFailed && kind !== 'stack-remove' && isChange(operation, state, previous),
   };
@@ -167,7 +169,7 @@ function isIncompleteAfter({ state, hasFailed, isReverted, isRemoved }: Ending):
 
 const keepsState = ({ isRemoved, hasData }: Ending): boolean => !isRemoved || hasData;
 
-/** Returns the stack's record. A removal clears the history. A first deploy that was undone stays in it, to show why it has failed. */
+/** Returns the stack's record. Only a removal clears the history. */
 function recordAfter(record: StackRecord, state: DeployState, history: DeployRecord[], ending: Ending): StackRecord {
   const { deploys: _deploys, history: _history, ...rest } = markChanged(record, 'deploysMs');
   const next = keepsState(ending) ? { ...rest, deploys: state } : rest;

@@ -86,3 +86,7 @@ export function saveSettings(command: CommandOf<'stack.save'>, view: CatalogView
   if (created?.ok === false) return created;
   return accept({}, { key, value: { id, encrypted } }, ...(created?.writes ?? []));
 }
+
+/** Checks whether a stack's first deploy has failed and was undone. Its source is stored for the next try, but nothing runs from it. */
+export const isFirstDeployUndone = (state: DeployState | undefined): boolean =>
+  state?.attemptId !== undefined && state.retained.length === 0 && state.inventory.apps.length === 0;

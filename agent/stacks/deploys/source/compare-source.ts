@@ -6,6 +6,7 @@ import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { retainedDeploysOf } from '../core/history.ts';
+import { isFirstDeployUndone } from '../core/stacks.ts';
 import { readChanges } from '../stored-changes.ts';
 import type { StackLoader } from './stack-loader.ts';
 import { sourceOf } from './stored-source.ts';
@@ -51,9 +52,8 @@ export function compareSource(
   wanted: StackSource,
   { unset = [] }: StackSettings,
 ): Pick<StackPlan, 'sourceChanges' | 'rolledBackDeploy'> {
-  // The source of a first deploy that has failed is stored too, but nothing runs from it.
-  const isDeployed = deployStateOf(loader.deps.records, loader.stack)?.isRemoved !== true;
-  const stored = isDeployed ? loader.stored : EMPTY_SOURCE;
+  const state = deployStateOf(loader.deps.records, loader.stack);
+  const stored = state?.isRemoved || isFirstDeployUndone(state) ? EMPTY_SOURCE : loader.stored;
   const secrets = new Set(
     [...stored.variables, ...wanted.variables].flatMap(({ name, isSecret }) => (isSecret ? name : [])),
   );

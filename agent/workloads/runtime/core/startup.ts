@@ -4,6 +4,9 @@ import type { ManagedContainer } from './container.ts';
 /** The default time within which a new container must become healthy. */
 export const HEALTHY_DEADLINE_MS = 5 * 60_000;
 
+/** How long a new container may listen only on other ports than the expected ones. */
+export const ELSEWHERE_MS = 60_000;
+
 /** A restarted container may take this many times as long to become healthy as it did the first time. */
 const RESTART_FACTOR = 2;
 

@@ -19,7 +19,6 @@ import { OperationsPanel } from '../../foundation/operations/operation-table.tsx
 import { LazyStackMetrics } from '../../inspection/metrics/lazy-metrics.tsx';
 import { useVolumes } from '../../storage/volumes/use-volumes.ts';
 import { VolumeTable } from '../../storage/volumes/volume-table.tsx';
-import { FailedFirstDeploy } from '../../workloads/apps/failed-first-deploy.tsx';
 import { DeploysTab } from './deploys/deploys-tab.tsx';
 import { PushScreen } from './git/push-screen.tsx';
 import { LogsTab } from './logs-tab.tsx';
@@ -46,12 +45,7 @@ export function StackScreen({ name, app }: Props) {
   const [, , section, push] = route.value.parts;
   const result = useStack(name);
   if (app === undefined && section === 'pushes' && push !== undefined) return <PushScreen name={name} id={push} />;
-  return (
-    <>
-      {app !== undefined && result.problem?.code === 'not-found' && <FailedFirstDeploy name={{ stack: name, app }} />}
-      <ResourceView of={result}>{(stack) => <StackView stack={stack} app={app} />}</ResourceView>
-    </>
-  );
+  return <ResourceView of={result}>{(stack) => <StackView stack={stack} app={app} />}</ResourceView>;
 }
 
 function StackView({ stack, app }: { readonly stack: Stack; readonly app: string | undefined }) {

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { isName } from '../../../../protocol/foundation/names.ts';
-import { isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
+import { isNameTaken } from '../../../../protocol/stacks/stack-parts.ts';
 import { listAll } from '../../../api/pages.ts';
 import type { DraftStore } from '../../../store/draft-store.ts';
 import { linkTo } from '../../../store/link.ts';
@@ -105,7 +105,7 @@ interface StackNameProps {
 
 /** Edits the name and the team of a new stack. */
 export function StackNameField({ name, isNew, onText }: StackNameProps) {
-  const isTaken = useStacks().value?.some((stack) => stack.name === name && isDeployedFromSource(stack));
+  const isTaken = useStacks().value?.some((stack) => stack.name === name && isNameTaken(stack));
   return (
     <>
       <TextField label={t('form.name')} error={nameError(name)} isReadOnly={!isNew} value={name} onText={onText} />

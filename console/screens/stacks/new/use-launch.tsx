@@ -2,7 +2,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import { planRemarks } from '../../../../protocol/stacks/plan-remarks.ts';
-import { isDeployedFromSource } from '../../../../protocol/stacks/stack-parts.ts';
+import { isNameTaken } from '../../../../protocol/stacks/stack-parts.ts';
 import { call } from '../../../api/client.ts';
 import { nameTaken, problemOf, problemOfNew, unlessMissing } from '../../../api/problem.ts';
 import { useStacks } from '../../../store/lists.ts';
@@ -48,7 +48,7 @@ const needsReview = (review: Review): boolean =>
 export function useLaunch({ input, newName, isFirst, isValid, action, load, onStart }: LaunchOptions) {
   const [result, setResult] = useState<{ input: unknown; review?: Review | undefined; problem?: Problem }>();
   const [busy, setBusy] = useState<'planning' | 'starting'>();
-  const isTaken = useStacks().value?.some((stack) => stack.name === newName && isDeployedFromSource(stack)) ?? false;
+  const isTaken = useStacks().value?.some((stack) => stack.name === newName && isNameTaken(stack)) ?? false;
   const { review, problem } = result ?? {};
   // An outdated plan stays visible, so that the user can work through its errors.
   const isOutdated = result?.input !== input;
@@ -63,7 +63,7 @@ export function useLaunch({ input, newName, isFirst, isValid, action, load, onSt
   const checkName = async (): Promise<void> => {
     if (!newName) return;
     const found = await unlessMissing(call('getStack', { params: { stack: newName } }));
-    if (found && !found.bin && isDeployedFromSource(found)) throw nameTaken(newName);
+    if (found && !found.bin && isNameTaken(found)) throw nameTaken(newName);
   };
   const start = async (planned: Review, accepted: string[]): Promise<void> => {
     setBusy('starting');

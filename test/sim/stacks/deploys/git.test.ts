@@ -210,6 +210,16 @@ describe('a push', () => {
       expect(Math.max(...shop.builds().map(({ number }) => number))).toBe(36);
     }, 1));
 
+  it('keeps its variables for the next commit if it is the first, and fails', () =>
+    onShop(async (shop) => {
+      const api = { environment: ['A=$A'] };
+      shop.repository.commit(composeWith({ api: { ...api, command: 'false' } }));
+      expect((await shop.connect({ url, head: true, set: { A: 'given' } })).state).toBe('failed');
+      expect(shop.stack()).toMatchObject({ status: 'failed', hasSource: true });
+      expect(await shop.push(composeWith({ api }))).toMatchObject(succeeded);
+      expect(shop.spec('api')?.env).toMatchObject({ A: 'given' });
+    }));
+
   it('is undone as a whole if a service does not start, and replaces a manual upgrade', () =>
     onShop(async ({ mesh, ...shop }) => {
       await shop.connect({ url, pollIntervalMs: 10_000 });

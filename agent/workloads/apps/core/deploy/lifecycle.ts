@@ -9,7 +9,7 @@ import { endedOf } from '../../../../../protocol/workloads/ended-replicas.ts';
 import { isReachable, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 import { healthyDeadlineOf } from '../../../placement/core/resolved-spec.ts';
 import { knownFixOf } from '../../../runtime/core/known-fix.ts';
-import { HEALTHY_DEADLINE_MS } from '../../../runtime/core/startup.ts';
+import { ELSEWHERE_MS, HEALTHY_DEADLINE_MS } from '../../../runtime/core/startup.ts';
 import { duration } from '../rollout/rollout.ts';
 
 /** A container with the status of its host. */
@@ -47,6 +47,27 @@ export function lateMessage(container: ContainerState, deadlineMs: number): Mess
   return msg('apps.not-ready-in-time', { name: container.name, deadline: duration(deadlineMs), reason, advice });
 }
 
+/**
+ * Says why a first deploy need not wait for its deadline, if a container listens only on other ports than that of its route.
+ * A deadline above the default is kept, because it says that the app starts slowly. For example, GitLab opens port 22 minutes before 80.
+ */
+export function wrongPortMessage({ name, wrongPort }: ContainerState, deadlineMs: number): Message | undefined {
+  if (wrongPort === undefined || deadlineMs > HEALTHY_DEADLINE_MS) return undefined;
+  const ports = wrongPort.open.map(String);
+  return msg('health.wrong-port', {
+    name,
+    port: String(wrongPort.port),
+    seconds: ELSEWHERE_MS / 1_000,
+    listening: msg('health.listens-on', { ports }),
+    advice: msg('problems.use-port', { ports }),
+  });
+}
+
+const unhealthy = (container: PlacedContainer, reason: Message): PlacedContainer => ({
+  ...container,
+  reason: { code: 'container-unhealthy', ...toDetail(reason, 4_096) },
+});
+
 /** Returns the containers to remove as failed: those that their hosts have discarded, and those for which an operation would wait in vain. */
 export function failedContainers({ app, deployment, version, operation, containers }: Observed): PlacedContainer[] {
   const { healthyDeadlineMs = HEALTHY_DEADLINE_MS } = healthyDeadlineOf(app, deployment, deployment.version);
@@ -54,9 +75,14 @@ export function failedContainers({ app, deployment, version, operation, containe
     if (!isAlive(c.hostStatus)) return [];
     const isAwaited = c.operationId === operation?.id && c.version === deployment.version;
     if (c.phase === 'failed' || (isAwaited && hasGivenUp(c))) return c;
-    if (c.phase !== 'running' || isFirstDeploy(deployment)) return [];
+    if (c.phase !== 'running') return [];
+    if (isFirstDeploy(deployment)) {
+      // The first start of a Compose service is never interrupted. The deploy of its stack stops waiting instead.
+      const wrongPort = isAwaited && version?.spec.compose !== true && wrongPortMessage(c, healthyDeadlineMs);
+      return wrongPort ? unhealthy(c, wrongPort) : [];
+    }
     if (c.isOverdue && (isAwaited || version?.spec.restartRules?.whenUnhealthy))
-      return { ...c, reason: { code: 'container-unhealthy', ...toDetail(lateMessage(c, healthyDeadlineMs), 4_096) } };
+      return unhealthy(c, lateMessage(c, healthyDeadlineMs));
     return isAwaited && c.isLeftUnhealthy ? c : [];
   });
 }
