@@ -130,7 +130,7 @@ export const stacks = {
   'stacks.interrupts-first-start':
     '{name} is still in its first start, so replacing its container may leave its data incomplete.',
   'stacks.retrying': 'will try again if other apps come up: {reason}',
-  'stacks.restarting': '{name} {reason}, and is restarted',
+  'stacks.restarting': '{name} {reason}, and is restarted.',
   'stacks.app-failed': 'App "{name}" failed: {reason}',
   'stacks.expiry-waiting':
     'Stack {stack} expired more than a day ago, but is kept until these hosts are back, because a user may have cancelled the expiry there: {hosts}.',

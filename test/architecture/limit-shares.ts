@@ -68,7 +68,7 @@ export const notShared = {
     roles scratchVolumes constraints affinities spreads secrets files fileBytes fileCopyBytes changedFiles fileChunkBytes
     versionFileBytes appFileBytes appFileRecords commandArgs memoryBytesMin memoryBytesMax certificate.names
     certificate.pemLength certificate.issuerLength certificate.detailLength certificate.warningLength network.networksPerContainer network.aliases
-    alert.detailLength health.detailLength health.listeningPorts policy.policiesPerRoute policy.ranges policy.users policy.headers
+    alert.detailLength health.detailLength health.listeningPorts health.shownPorts policy.policiesPerRoute policy.ranges policy.users policy.headers
     policy.sizeBytes route.routesPerApp template.sizeBytes template.skippedListed dns.nameServers dns.problems`,
   'applies to one stack, team, user or address': `approval.perStack
     apiFailedLogins appsPerStack sessionsPerUser accessTokensPerOwner

@@ -78,7 +78,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     present running-stack core/review/access-risks source/apply-template core/change-set core/fork-changes core/fork-document
     core/database-servers core/plan-objects core/plan-apps core/review/mask
     core/preview-document deploy-app stop-stack last-output core/draft-apps core/start-deploy core/route-changes
-    core/bin core/database-parts core/dependencies core/overrides/baselines core/plan-routes core/stack-data delete-parts`,
+    core/bin core/database-parts core/overrides/baselines core/plan-routes core/stack-data delete-parts`,
   'storage/standbys': 'core/sets',
   'tenancy/quotas': 'core/admission',
   'tenancy/teams': 'core/acquire-name core/check-fork core/names core/route-needs',

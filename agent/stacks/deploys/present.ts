@@ -120,7 +120,7 @@ export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
   const history = presentDeploys(records, stack);
   const last = history.find(({ undoneBy }) => undoneBy === history[0]?.number) ?? history[0];
   const deploy = history.find(({ operationId = '' }) => operationId === current?.retained.at(-1));
-  const hasFailed = current?.isIncomplete === true || isFirstDeployUndone(current) || deploy?.state === 'failed';
+  const hasFailed = current?.isIncomplete === true || isFirstDeployUndone(record) || deploy?.state === 'failed';
   const bin = presentBin(records, record);
   return withGit(records, {
     ...fields,

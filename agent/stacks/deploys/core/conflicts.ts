@@ -27,7 +27,7 @@ function deployedLast(view: CatalogView, kept: StackRecord, lost: StackRecord): 
   const later = isLostLater ? lost : kept;
   const earlier = isLostLater ? kept : lost;
   const hasWorked = earlier.deploys?.retained.at(-1) !== undefined && hasContent(view, kept.name, earlier.deploys);
-  return hasWorked && isFirstDeployUndone(later.deploys) ? earlier : later;
+  return hasWorked && isFirstDeployUndone(later) ? earlier : later;
 }
 
 /** Takes the settings, the deploy state and the stop each from the record that changed them later, and the deploys of both. Returns `kept` itself if that has all. */

@@ -88,5 +88,8 @@ export function saveSettings(command: CommandOf<'stack.save'>, view: CatalogView
 }
 
 /** Checks whether a stack's first deploy has failed and was undone. Its source is stored for the next try, but nothing runs from it. */
-export const isFirstDeployUndone = (state: DeployState | undefined): boolean =>
-  state?.attemptId !== undefined && state.retained.length === 0 && state.inventory.apps.length === 0;
+export function isFirstDeployUndone({ deploys, history = [] }: Partial<StackRecord> = {}): boolean {
+  if (deploys === undefined || deploys.isRemoved || deploys.retained.length > 0) return false;
+  // The deploy state of a removal looks the same, but a removal is not in the history.
+  return deploys.inventory.apps.length === 0 && history.some(({ operationId }) => operationId === deploys.operationId);
+}

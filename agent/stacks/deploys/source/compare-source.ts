@@ -4,7 +4,7 @@ import { EMPTY_SOURCE } from '../../../../protocol/compose/source/stack-source.t
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
-import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { retainedDeploysOf } from '../core/history.ts';
 import { isFirstDeployUndone } from '../core/stacks.ts';
 import { readChanges } from '../stored-changes.ts';
@@ -52,8 +52,8 @@ export function compareSource(
   wanted: StackSource,
   { unset = [] }: StackSettings,
 ): Pick<StackPlan, 'sourceChanges' | 'rolledBackDeploy'> {
-  const state = deployStateOf(loader.deps.records, loader.stack);
-  const stored = state?.isRemoved || isFirstDeployUndone(state) ? EMPTY_SOURCE : loader.stored;
+  const record = readStack(loader.deps.records, loader.stack);
+  const stored = record?.deploys?.isRemoved || isFirstDeployUndone(record) ? EMPTY_SOURCE : loader.stored;
   const secrets = new Set(
     [...stored.variables, ...wanted.variables].flatMap(({ name, isSecret }) => (isSecret ? name : [])),
   );

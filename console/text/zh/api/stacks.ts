@@ -106,7 +106,7 @@ export const stacks = {
   'stacks.stop-for-recreation': '它会被删除并重新创建，之前的版本不会保留',
   'stacks.interrupts-first-start': '{name} 仍处于首次启动中；此变更会替换其容器，可能导致数据不完整。',
   'stacks.retrying': '如果其他应用启动完成，将重试：{reason}',
-  'stacks.restarting': '{name} {reason}，正在重启',
+  'stacks.restarting': '{name} {reason}，正在重启。',
   'stacks.app-failed': '应用“{name}”失败：{reason}',
   'stacks.expiry-waiting':
     '堆栈 {stack} 已到期超过一天，但会保留到这些主机恢复为止，因为用户可能已在那里取消到期：{hosts}。',

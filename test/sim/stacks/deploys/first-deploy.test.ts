@@ -16,7 +16,9 @@ const webStepOf = (mesh: MemoryMesh, id: string) =>
 
 describe('a stack whose first deploy has failed', async () => {
   const { cli, fails, envOf } = await startStackCli();
-  const files = composeOf('restart: always, environment: { A: "%{A:-default}" }, command: [sh, -c, "%{RUN:-exit 1}"]');
+  const files = composeOf(
+    'restart: always, environment: { A: "%{A:-default}" }, command: [sh, -c, "sleep %{SECONDS:-0}; exit 1"]',
+  );
 
   it('has its variables, routes and history in the next try', async () => {
     await fails('up kept --route web=kept.test:80', { files, env: { A: 'given' } });
@@ -29,7 +31,7 @@ describe('a stack whose first deploy has failed', async () => {
 
   it('is deployed again when a variable is set', async () => {
     await fails('up unset', { files, env: { A: 'given' } });
-    await cli('stack env set unset --from-file run.env', { files: { 'run.env': 'RUN=sleep 9999' } });
+    await cli('stack env set unset SECONDS=9999');
     expect(envOf('unset')).toEqual({ A: 'given' });
   });
 

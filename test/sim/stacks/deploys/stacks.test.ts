@@ -146,7 +146,8 @@ describe('a stack', () => {
       await mesh.advance(2_000);
       await mesh.cancel(1, id);
       expect(await mesh.finished(1, id)).toMatchObject({ state: 'cancelled' });
-      expect([images(mesh), stacksOf(mesh).get('shop')]).toEqual([[], undefined]);
+      expect(images(mesh)).toEqual([]);
+      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ apps: [], status: 'failed' });
     }),
   );
 

@@ -68,6 +68,12 @@ const unhealthy = (container: PlacedContainer, reason: Message): PlacedContainer
   reason: { code: 'container-unhealthy', ...toDetail(reason, 4_096) },
 });
 
+/** The first start of a Compose service is never interrupted. The deploy of its stack stops waiting instead. */
+function failedAtFirstStart(container: PlacedContainer, version: Version | undefined, deadlineMs: number) {
+  const reason = version?.spec.compose === true ? undefined : wrongPortMessage(container, deadlineMs);
+  return reason === undefined ? [] : [unhealthy(container, reason)];
+}
+
 /** Returns the containers to remove as failed: those that their hosts have discarded, and those for which an operation would wait in vain. */
 export function failedContainers({ app, deployment, version, operation, containers }: Observed): PlacedContainer[] {
   const { healthyDeadlineMs = HEALTHY_DEADLINE_MS } = healthyDeadlineOf(app, deployment, deployment.version);
@@ -76,11 +82,7 @@ export function failedContainers({ app, deployment, version, operation, containe
     const isAwaited = c.operationId === operation?.id && c.version === deployment.version;
     if (c.phase === 'failed' || (isAwaited && hasGivenUp(c))) return c;
     if (c.phase !== 'running') return [];
-    if (isFirstDeploy(deployment)) {
-      // The first start of a Compose service is never interrupted. The deploy of its stack stops waiting instead.
-      const wrongPort = isAwaited && version?.spec.compose !== true && wrongPortMessage(c, healthyDeadlineMs);
-      return wrongPort ? unhealthy(c, wrongPort) : [];
-    }
+    if (isFirstDeploy(deployment)) return isAwaited ? failedAtFirstStart(c, version, healthyDeadlineMs) : [];
     if (c.isOverdue && (isAwaited || version?.spec.restartRules?.whenUnhealthy))
       return unhealthy(c, lateMessage(c, healthyDeadlineMs));
     return isAwaited && c.isLeftUnhealthy ? c : [];
