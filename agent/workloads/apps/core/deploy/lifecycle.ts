@@ -69,9 +69,15 @@ const unhealthy = (container: PlacedContainer, reason: Message): PlacedContainer
 });
 
 /** The first start of a Compose service is never interrupted. The deploy of its stack stops waiting instead. */
-function failedAtFirstStart(container: PlacedContainer, version: Version | undefined, deadlineMs: number) {
-  const reason = version?.spec.compose === true ? undefined : wrongPortMessage(container, deadlineMs);
-  return reason === undefined ? [] : [unhealthy(container, reason)];
+function failedAtFirstStart(c: PlacedContainer, isAwaited: boolean, version: Version | undefined, deadlineMs: number) {
+  const reason = isAwaited && version?.spec.compose !== true && wrongPortMessage(c, deadlineMs);
+  return reason ? [unhealthy(c, reason)] : [];
+}
+
+function failedLater(c: PlacedContainer, isAwaited: boolean, version: Version | undefined, deadlineMs: number) {
+  if (c.isOverdue && (isAwaited || version?.spec.restartRules?.whenUnhealthy))
+    return [unhealthy(c, lateMessage(c, deadlineMs))];
+  return isAwaited && c.isLeftUnhealthy ? [c] : [];
 }
 
 /** Returns the containers to remove as failed: those that their hosts have discarded, and those for which an operation would wait in vain. */
@@ -82,10 +88,8 @@ export function failedContainers({ app, deployment, version, operation, containe
     const isAwaited = c.operationId === operation?.id && c.version === deployment.version;
     if (c.phase === 'failed' || (isAwaited && hasGivenUp(c))) return c;
     if (c.phase !== 'running') return [];
-    if (isFirstDeploy(deployment)) return isAwaited ? failedAtFirstStart(c, version, healthyDeadlineMs) : [];
-    if (c.isOverdue && (isAwaited || version?.spec.restartRules?.whenUnhealthy))
-      return unhealthy(c, lateMessage(c, healthyDeadlineMs));
-    return isAwaited && c.isLeftUnhealthy ? c : [];
+    if (isFirstDeploy(deployment)) return failedAtFirstStart(c, isAwaited, version, healthyDeadlineMs);
+    return failedLater(c, isAwaited, version, healthyDeadlineMs);
   });
 }
 
