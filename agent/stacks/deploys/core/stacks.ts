@@ -86,3 +86,10 @@ export function saveSettings(command: CommandOf<'stack.save'>, view: CatalogView
   if (created?.ok === false) return created;
   return accept({}, { key, value: { id, encrypted } }, ...(created?.writes ?? []));
 }
+
+/** Checks whether a stack's first deploy has failed and was undone. Its source is stored for the next try, but nothing runs from it. */
+export function isFirstDeployUndone({ deploys, history = [] }: Partial<StackRecord> = {}): boolean {
+  if (deploys === undefined || deploys.isRemoved || deploys.retained.length > 0) return false;
+  // The deploy state of a removal looks the same, but a removal is not in the history.
+  return deploys.inventory.apps.length === 0 && history.some(({ operationId }) => operationId === deploys.operationId);
+}
