@@ -187,7 +187,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       supported('driver_opts', '`encrypted`, and `parent` for macvlan. Others give a warning'),
       supported('enable_ipv4', 'Only `true`'),
       ignored('labels', metadata),
-      refused('enable_ipv6', msg('mapping.why-ipv6')),
+      ignored('enable_ipv6', msg('mapping.why-ipv6')),
     ],
     'networks.*.ipam': [
       supported('config', 'For macvlan. On other networks it gives a warning'),

@@ -29,3 +29,10 @@ it('gives the check of an image as long to pass as its new timing needs', () => 
   expect(web?.spec.health).toBeUndefined();
   expect(web?.rollout?.healthyDeadlineMs).toBeGreaterThan(600_000);
 });
+
+it('deploys a network that asks for IPv6 with a warning', () => {
+  const top = 'networks: { default: { enable_ipv6: true, ipam: { config: [{ subnet: "fd00:1::/64" }] } } }';
+  const { text, apps } = mapCompose({ web: '' }, { top });
+  expect(text).toContain('warning networks.default.enable_ipv6: Ignored: The container network uses only IPv4');
+  expect(apps.web).toBeDefined();
+});
