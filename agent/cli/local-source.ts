@@ -23,12 +23,14 @@ const LOCAL_FILES = [
   '.next',
   '.gradle',
 ];
-/** Local build output that would be mixed with that of the build, by the manifest that it belongs to. */
+/** Local build output, data and keys that do not belong in the image, by the manifest that it belongs to. */
 const LOCAL_OUTPUT = {
   'pom.xml': ['target', '*/target'],
   'build.gradle': ['build', '*/build'],
   'build.gradle.kts': ['build', '*/build'],
   'composer.json': ['vendor', 'bootstrap/cache/*.php', 'public/hot', 'var/cache'],
+  Gemfile: ['.bundle', 'vendor/bundle'],
+  'config/application.rb': ['log', 'tmp', 'storage', 'public/assets', 'config/master.key', 'config/credentials/*.key'],
 };
 
 /** Checks whether the build of a directory gets a generated Dockerfile. */

@@ -7,6 +7,7 @@ import { planJava } from './languages/java.ts';
 import { expandScript, planNode } from './languages/node.ts';
 import { planPhp } from './languages/php.ts';
 import { planPython } from './languages/python.ts';
+import { planRuby } from './languages/ruby.ts';
 import { planStatic } from './languages/static.ts';
 import { HEROKU_PHP, parseProcfile, portIn, processArguments } from './procfile.ts';
 import { pathsLike, type SourceFiles } from './source-files.ts';
@@ -22,9 +23,10 @@ const LANGUAGES = [
   { plan: planPython, programs: /(^| )(python3?|gunicorn|uvicorn|daphne|celery|flask|streamlit) / },
   { plan: planGo, programs: /^(\.\/)?bin\// },
   { plan: planJava, programs: /(^| )java / },
+  { plan: planRuby, programs: /(^| )(bundle|ruby|rails|rake|puma|rackup|sidekiq)( |$)/ },
   { plan: planNode, programs: /(^| )(node|npm|npx|yarn|pnpm) / },
 ];
-const OTHER_LANGUAGE = /^(Gemfile|Cargo\.toml|mix\.exs|deno\.jsonc?|build\.sbt|[^/]+\.(csproj|sln))$/;
+const OTHER_LANGUAGE = /^(Cargo\.toml|mix\.exs|deno\.jsonc?|build\.sbt|[^/]+\.(csproj|sln))$/;
 
 const NAMES: Readonly<Record<Language, string>> = {
   node: 'Node.js',
@@ -32,6 +34,7 @@ const NAMES: Readonly<Record<Language, string>> = {
   go: 'Go',
   php: 'PHP',
   java: 'Java',
+  ruby: 'Ruby',
   static: 'a static site',
 };
 const START_EXAMPLES: Readonly<Record<Language, string>> = {
@@ -40,6 +43,7 @@ const START_EXAMPLES: Readonly<Record<Language, string>> = {
   go: 'bin/server',
   php: 'heroku-php-apache2 htdocs/',
   java: 'java -jar target/shop.jar',
+  ruby: 'bundle exec ruby shop.rb',
   static: 'nginx',
 };
 
@@ -101,7 +105,7 @@ function choosePlan(files: SourceFiles, options: DetectOptions, command: string 
   if (plan !== undefined) return plan;
   const found = pathsLike(
     files,
-    /(^|\/)[Dd]ockerfile[^/]*$|\/(package\.json|requirements\.txt|pyproject\.toml|go\.mod|composer\.json|pom\.xml)$/,
+    /(^|\/)[Dd]ockerfile[^/]*$|\/(package\.json|requirements\.txt|pyproject\.toml|go\.mod|composer\.json|pom\.xml|Gemfile)$/,
   );
   if (other !== undefined) throw new ShoalError('invalid-request', msg('detect.other-language', { path: other }));
   throw new ShoalError(

@@ -15,8 +15,17 @@ import { readInstallFiles, readPath, readSourceFiles } from './source-files.ts';
 
 /** For a Dockerfile that names no port. The process gets it in `PORT`. */
 const DEFAULT_PORT = 8_080;
-/** Package managers read these although no file of the source names them. */
-const USUAL_SECRETS = ['npmrc', 'netrc', 'NPM_TOKEN', 'COMPOSER_AUTH', 'PIP_INDEX_URL', 'PIP_EXTRA_INDEX_URL'];
+/** Package managers and Rails read these although no file of the source names them. */
+const USUAL_SECRETS = [
+  'npmrc',
+  'netrc',
+  'NPM_TOKEN',
+  'COMPOSER_AUTH',
+  'PIP_INDEX_URL',
+  'PIP_EXTRA_INDEX_URL',
+  'BUNDLE_GITHUB__COM',
+  'RAILS_MASTER_KEY',
+];
 
 /** An entry of the top-level `secrets`. */
 export type SecretDefinition = { readonly environment: string } | { readonly external: true; readonly name: string };

@@ -21,9 +21,10 @@ const PATHS_MAX = 20_000;
 /** Other paths are left out, so every path can be written into a Dockerfile without quotes. */
 const PLAIN_PATH = /^[\w.][\w.-]{0,99}(\/[\w.-]{1,100}){0,2}$/;
 const MANIFESTS = [
-  /^(Procfile|\.tool-versions|\.(node|python|java)-version|\.nvmrc|runtime\.txt|system\.properties)$/,
+  /^(Procfile|\.tool-versions|\.(node|python|java|ruby)-version|\.nvmrc|runtime\.txt|system\.properties)$/,
   /^((package|angular|composer)\.json|(yarn|composer)\.lock|pnpm-lock\.yaml|(vite|next|astro)\.config\.[cm]?[jt]s)$/,
   /^(requirements\.txt|pyproject\.toml|Pipfile|manage\.py|go\.mod|main\.go|pom\.xml|build\.gradle(\.kts)?)$/,
+  /^(Gemfile(\.lock)?|config\/application\.rb)$/,
 ];
 const CODE = [
   /^(cmd\/([^/]+\/)?)?[^/]+(?<!_test)\.go$/,

@@ -1,7 +1,7 @@
 /** Messages about sources that have no Dockerfile. */
 export const detect = {
   'detect.nothing':
-    'The source has no Dockerfile, and its language was not detected. Add a Dockerfile, or one of package.json, requirements.txt, pyproject.toml, go.mod, composer.json, index.php, pom.xml, build.gradle and index.html.',
+    'The source has no Dockerfile, and its language was not detected. Add a Dockerfile, or one of package.json, requirements.txt, pyproject.toml, go.mod, composer.json, index.php, pom.xml, build.gradle, Gemfile and index.html.',
   'detect.elsewhere':
     'The root of the source has no Dockerfile, and its language was not detected. To build {paths}, set the context directory or the Dockerfile of the build. For a stack, set them under "build" in compose.yaml.',
   'detect.other-language':
@@ -30,6 +30,8 @@ export const detect = {
     'The build uses {names}, and gets no such secret; add each to build.secrets, and define it under the top-level secrets, for example with "environment: {name}".',
   'detect.secret-unmounted':
     'The build uses {name}, but its Dockerfile mounts no secret; start the step that needs it with: RUN --mount=type=secret,id={name} and read the file /run/secrets/{name}',
+  'detect.rails-secret':
+    'Rails needs SECRET_KEY_BASE, so this deploy stores a random value. To keep the sessions of an app that ran elsewhere, set SECRET_KEY_BASE or RAILS_MASTER_KEY first.',
   'detect.no-build': 'The service has no build.',
   'detect.invalid-patterns': 'Write up to {max} variable names, or prefixes such as VITE_*.',
 } as const;

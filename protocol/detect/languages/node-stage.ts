@@ -69,6 +69,30 @@ export function assetsStage(files: SourceFiles, { args, secrets }: DetectOptions
   return [...nodeStage(files, { args, secrets }, 'assets', beforeBuild), 'RUN rm -rf node_modules', ''];
 }
 
+/** The steps that add Node.js and the package manager to the image of another language. */
+interface NodeTools {
+  /** The stage `node`, from which `copy` takes them. */
+  readonly stage: Lines;
+  readonly copy: Lines;
+  /** Installs the packages, if the source has a package.json. */
+  readonly install: string | undefined;
+}
+
+export function nodeTools(files: SourceFiles, options: DetectOptions): NodeTools {
+  const manifest = readManifest(files, 'package.json');
+  const { setUp, install } = packageManager(files, manifest);
+  return {
+    stage: [
+      `FROM node:${nodeVersion(files, manifest)}-slim AS node`,
+      setUp && run(options, `npm install --global --force ${setUp}`),
+      '',
+    ],
+    // The official image has Yarn 1 in /opt.
+    copy: ['/usr/local/bin', '/usr/local/lib/node_modules', '/opt'].map((path) => `COPY --from=node ${path} ${path}`),
+    install: files.has('package.json') ? run(options, install) : undefined,
+  };
+}
+
 export const isModernYarn = (files: SourceFiles): boolean => /^__metadata:/m.test(files.get('yarn.lock') ?? '');
 
 function nodeVersion(files: SourceFiles, manifest: unknown): string {

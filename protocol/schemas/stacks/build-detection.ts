@@ -8,6 +8,7 @@ const Language = Type.Union([
   Type.Literal('go'),
   Type.Literal('php'),
   Type.Literal('java'),
+  Type.Literal('ruby'),
   Type.Literal('static'),
 ]);
 export type Language = Type.Static<typeof Language>;

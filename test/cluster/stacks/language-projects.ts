@@ -135,6 +135,46 @@ func main() { http.ListenAndServe(":"+os.Getenv("PORT"), http.FileServer(http.Di
     },
     responses: { '/sum': 'sum=3', '/build/app.js': 'built', '/src/Sum.php': 404 },
   },
+  rack: {
+    images: ['ruby:3.4'],
+    files: {
+      Gemfile: 'gem "puma"\ngem "rack"\n',
+      // It lacks the platform of the build, like a lock file from a Mac.
+      'Gemfile.lock': 'GEM\n  specs:\n\nPLATFORMS\n  arm64-darwin-23\n\nDEPENDENCIES\n',
+      'config.ru': 'run ->(_) { [200, {}, [ENV["RACK_ENV"]]] }\n',
+    },
+    responses: { '/': 'production' },
+  },
+  rails: {
+    images: ['ruby:3.1.2'],
+    files: {
+      '.ruby-version': 'ruby-3.1.2\n',
+      '.env': 'SECRET_KEY_BASE=key\n',
+      Gemfile: 'ruby "3.1.2"\ngem "railties"\ngem "sprockets-rails"\ngem "puma"\n',
+      Rakefile: 'require_relative "config/application"\nRails.application.load_tasks\n',
+      Procfile: 'release: bundle exec rails runner "puts Rails.env"\n',
+      'bin/rails': 'APP_PATH = File.expand_path("../config/application", __dir__)\nrequire "rails/commands"\n',
+      'config.ru': 'require_relative "config/environment"\nrun Rails.application\n',
+      'config/master.key': 'local',
+      'config/environment.rb': 'require_relative "application"\nRails.application.initialize!\n',
+      'config/application.rb': `require "bundler/setup"
+require "action_controller/railtie"
+require "sprockets/railtie"
+class Shop < Rails::Application
+  config.eager_load = true
+  config.assets.compile = false
+  config.assets.precompile = ["shop.css"]
+  config.public_file_server.enabled = ENV["RAILS_SERVE_STATIC_FILES"].present?
+end`,
+      'config/routes.rb': `Rails.application.routes.draw do
+  root to: ->(_) { [200, {}, ["#{Rails.env},#{Rails.application.secret_key_base},#{File.exist?("config/master.key")}"]] }
+  get "style", to: ->(_) { [200, {}, [File.read("public#{ActionController::Base.helpers.asset_path("shop.css")}")]] }
+end`,
+      'app/assets/stylesheets/shop.css': '.compiled {}\n',
+      'public/robots.txt': 'static',
+    },
+    responses: { '/': 'production,key,false', '/style': '.compiled', '/robots.txt': 'static' },
+  },
   maven: {
     images: ['maven:3-eclipse-temurin-17', 'eclipse-temurin:17-jre=maven'],
     files: {

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { posix } from 'node:path';
 import {
   type FileTree,
@@ -36,8 +37,8 @@ export interface LoadedCommit extends LoadedStack {
   /** Plans these files. It is valid only while the commit can be read. */
   readonly request: PlanRequest;
   readonly generatedCompose: string | undefined;
-  /** The warnings that a plan cannot find in the generated Compose file. */
-  readonly procfileNotices: readonly StackNotice[];
+  /** What a plan cannot learn from the generated Compose file. */
+  readonly detectionNotices: readonly StackNotice[];
 }
 
 /** Loads the Compose files of a commit with the stack's variables. It reads no path on this host. @throws ShoalError */
@@ -67,19 +68,41 @@ export async function loadCommit(
   // Shoal knows the entrypoint of a Dockerfile that it writes, and a user's Compose file replaces one on purpose.
   const mayLoseEntrypoint =
     generatedCompose !== undefined && compose === undefined && (await tree.stat('Dockerfile')) !== undefined;
+  const isRails = generatedCompose !== undefined && (await needsRailsSecret(tree));
   return withProjectFiles(project, DEFAULT_ROOT, (files) => {
-    const request: PlanRequest = {
+    const given: PlanRequest = {
       tree: files,
       commit,
       compose: { ...changes, composeFiles },
       itemsOf: (path) => directoryItems(tree, path, sizes),
     };
-    const loaded = loader.load(request);
+    const asGiven = loader.load(given);
+    const addsSecret = isRails && asGiven.document !== undefined && !hasRailsSecret(asGiven);
+    const request = addsSecret ? withRailsSecret(given) : given;
+    const loaded = addsSecret ? loader.load(request) : asGiven;
     const notices = [...loaded.notices, ...checkReach(logins, loaded)];
-    const procfileNotices = mayLoseEntrypoint ? checkEntrypoints(loaded) : [];
-    return { ...loaded, request, generatedCompose, notices, procfileNotices };
+    const detectionNotices = mayLoseEntrypoint ? checkEntrypoints(loaded) : [];
+    if (addsSecret) detectionNotices.push(notice('note', msg('detect.rails-secret')));
+    return { ...loaded, request, generatedCompose, notices, detectionNotices };
   });
 }
+
+/** Checks whether a commit is a Rails app without the key of its credentials. Such an app starts only with a secret from a variable. */
+async function needsRailsSecret(tree: FileTree): Promise<boolean> {
+  const has = async (path: string) => (await tree.stat(path)) !== undefined;
+  if (!(await has('Gemfile')) || !(await has('config/application.rb'))) return false;
+  return !(await has('config/master.key')) && !(await has('config/credentials/production.key'));
+}
+
+/** A generated SECRET_KEY_BASE would win over the one in the credentials that RAILS_MASTER_KEY opens, and end all sessions. */
+const hasRailsSecret = ({ source }: LoadedStack): boolean =>
+  source.variables.some(({ name, value }) => ['SECRET_KEY_BASE', 'RAILS_MASTER_KEY'].includes(name) && value);
+
+/** Sets an ordinary variable, in the form that `rails secret` prints. The deploy stores it, so later pushes keep it. */
+const withRailsSecret = (request: PlanRequest): PlanRequest => ({
+  ...request,
+  compose: { ...request.compose, set: { ...request.compose?.set, SECRET_KEY_BASE: randomBytes(64).toString('hex') } },
+});
 
 /** Warns of the Procfile's processes that start without the image's entrypoint, which may be that of its base image. */
 function checkEntrypoints({ document }: LoadedStack): StackNotice[] {

@@ -114,7 +114,7 @@ export async function planCommit(
   const risks = gitStack.pin ? [] : found;
   const blocking = blockingRisks(risks, { acceptedRisks, isTakeover: isTakeover(deps, gitStack, loaded) });
   const planDigest = keyedHash(deps, [push.commit, basedOn ?? '', risks.map(({ id }) => id).sort()]);
-  const all = [...ofTree, ...loaded.procfileNotices, ...plan.notices, ...notices];
+  const all = [...ofTree, ...loaded.detectionNotices, ...plan.notices, ...notices];
   const command = () => planned.command(risks.map(({ id }) => id));
   return {
     shown: {

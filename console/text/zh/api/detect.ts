@@ -2,7 +2,7 @@ import type { detect as english } from '../../../../protocol/messages/detect.ts'
 
 export const detect: Record<keyof typeof english, string> = {
   'detect.nothing':
-    '源代码中没有 Dockerfile，也未能识别其语言。请添加 Dockerfile，或 package.json、requirements.txt、pyproject.toml、go.mod、composer.json、index.php、pom.xml、build.gradle、index.html 之一。',
+    '源代码中没有 Dockerfile，也未能识别其语言。请添加 Dockerfile，或 package.json、requirements.txt、pyproject.toml、go.mod、composer.json、index.php、pom.xml、build.gradle、Gemfile、index.html 之一。',
   'detect.elsewhere':
     '源代码根目录中没有 Dockerfile，也未能识别其语言。如需构建 {paths}，请设置构建的上下文目录或 Dockerfile。对于堆栈，请在 compose.yaml 的“build”下设置。',
   'detect.other-language': '源代码中没有 Dockerfile，Shoal 无法为包含 {path} 的项目生成。请添加 Dockerfile。',
@@ -26,6 +26,8 @@ export const detect: Record<keyof typeof english, string> = {
     '构建使用了 {names}，但不会获得这些密钥；请将其加入 build.secrets，并在顶层 secrets 中定义，例如“environment: {name}”。',
   'detect.secret-unmounted':
     '构建使用了 {name}，但其 Dockerfile 没有挂载任何密钥；请在需要它的步骤开头写 RUN --mount=type=secret,id={name}，并读取文件 /run/secrets/{name}',
+  'detect.rails-secret':
+    'Rails 需要 SECRET_KEY_BASE，因此本次部署会保存一个随机值。若要保留应用在别处运行时的会话，请先设置 SECRET_KEY_BASE 或 RAILS_MASTER_KEY。',
   'detect.no-build': '该服务没有 build。',
   'detect.invalid-patterns': '最多可填写 {max} 个变量名或前缀（如 VITE_*）。',
 };

@@ -130,6 +130,36 @@ describe('a repository without a Compose file', () => {
       expect(await noticesOf(shop, { url })).not.toContain('ENTRYPOINT');
     }));
 
+  const RAILS = { 'compose.yaml': null, Gemfile: 'gem "rails"', 'config/application.rb': '' };
+
+  it('gives Rails a secret that pushes keep', () =>
+    onShop(async (shop) => {
+      shop.repository.commit({
+        ...RAILS,
+        Dockerfile: 'FROM scratch\nCOPY . /app\nEXPOSE 80',
+        Procfile: 'worker: work',
+      });
+      const secretOf = (app: string) => shop.spec(app)?.env?.SECRET_KEY_BASE;
+      expect(await noticesOf(shop, { url })).toContain('note: Rails needs SECRET_KEY_BASE');
+      expect(await shop.connect()).toMatchObject({ state: 'succeeded' });
+      const first = secretOf('web');
+      expect(first).toMatch(/^[0-9a-f]{128}$/);
+      expect(await shop.push({ code: 'two' })).toMatchObject({ state: 'succeeded' });
+      expect([secretOf('web'), secretOf('worker')]).toEqual([first, first]);
+      expect(await noticesOf(shop, { url })).not.toContain('Rails needs');
+    }));
+
+  it("never overrides a Rails app's own secret", () =>
+    onShop(async (shop) => {
+      shop.repository.commit({ ...RAILS, Dockerfile: 'FROM scratch\nEXPOSE 80' });
+      for (const name of ['SECRET_KEY_BASE', 'RAILS_MASTER_KEY'])
+        expect(await noticesOf(shop, { url, set: { [name]: TOKEN } })).not.toContain('Rails needs');
+      shop.repository.commit({ '.env': 'SECRET_KEY_BASE=committed' });
+      expect(await noticesOf(shop, { url })).not.toContain('Rails needs');
+      shop.repository.commit({ '.env': null, 'config/master.key': 'committed' });
+      expect(await noticesOf(shop, { url })).not.toContain('Rails needs');
+    }));
+
   it.each(['variable', 'secret'])('installs private packages with a %s', (kind) =>
     onShop(async (shop) => {
       const builds = watchBuilds(shop.mesh);

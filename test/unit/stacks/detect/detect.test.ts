@@ -40,6 +40,12 @@ const main = 'package main\nfunc main() {}';
 const go = { 'go.mod': 'module example.com/shop/v2\n\ngo 1.23.4\n' };
 const php = (require: object) => ({ 'composer.json': { require }, 'public/index.php': '' });
 const spring = { 'pom.xml': '<java.version>17</java.version> org.springframework.boot' };
+const rails = (gems = '', files: Files = {}) => ({
+  Gemfile: `gem "rails"\n${gems}`,
+  'config/application.rb': 'require "rails/all"',
+  ...files,
+});
+const rack = (Gemfile: string, files: Files = {}) => ({ Gemfile, 'config.ru': '', ...files });
 
 const cases: [string, Files, ...string[]][] = [
   ['npm without a lock file', node(), 'FROM node:24-slim', 'npm install --include=dev', 'CMD ["node", "web.js"]'],
@@ -157,6 +163,37 @@ const cases: [string, Files, ...string[]][] = [
     'gradle:jdk8',
     'installDist',
   ],
+  [
+    'Rails',
+    rails('gem "propshaft"', { 'Gemfile.lock': '', '.ruby-version': 'ruby-3.3.6' }),
+    'FROM ruby:3.3.6\n',
+    'Gemfile Gemfile.lock .ruby-version ./\nRUN bundle install',
+    '. .\nRUN cp ~/Gemfile.lock .',
+    'RUN SECRET_KEY_BASE=unused bundle exec rake assets:precompile',
+    'server.pid && exec bundle exec rails server --binding 0.0.0.0 --port $PORT',
+    'EXPOSE 3000',
+  ],
+  [
+    'Rails with a front end',
+    rails("gem 'vite_rails'", { ...vite, 'pnpm-lock.yaml': '', 'public/index.html': '' }),
+    'AS node\nRUN npm install --global --force pnpm@10',
+    'COPY --from=node /usr/local/bin',
+    'RUN NODE_ENV=development pnpm install',
+    'assets:precompile',
+  ],
+  [
+    'Rails 6',
+    rails('', { 'Gemfile.lock': '    sprockets-rails (3.4.2)\n    ruby-vips (2.2.0)' }),
+    'assets:',
+    'libvips',
+  ],
+  ['Rails with a Procfile', rails('', { Procfile: 'web: bin/rails s' }), 'server.pid && exec bin/rails s"'],
+  ['Rack', rack('ruby "~> 3.2.1"'), 'FROM ruby:3.2\n', 'rackup --host 0.0.0.0 --port $PORT'],
+  ['Puma', rack("ruby '>= 3.0', '< 3.4'\ngem 'puma'"), 'FROM ruby:3.3\n', 'puma --bind tcp://0.0.0.0:$PORT'],
+  ['the Ruby of a lock file', rack('', { 'Gemfile.lock': 'RUBY VERSION\n   ruby 3.1.2p20' }), 'FROM ruby:3.1\n'],
+  ['a local gem', rack('gem "shop", path: "shop"'), '. .\nRUN bundle install'],
+  ['Sinatra', { Gemfile: 'gem "sinatra"', 'app.rb': '' }, 'FROM ruby:3.4\n', '"ruby", "app.rb"]'],
+  ['Node.js with a Gemfile for its tools', node({}, { Gemfile: 'gem "fastlane"' }), 'CMD ["node", "web.js"]'],
 ];
 
 it.each(cases)('generates a Dockerfile for %s', async (_, files, ...parts) => {
@@ -167,7 +204,9 @@ it.each(cases)('generates a Dockerfile for %s', async (_, files, ...parts) => {
 it.each<[string, Files, string]>([
   ['nothing', { README: '' }, 'Add a Dockerfile, or one of package.json'],
   ['a monorepo', { 'api/go.mod': '', 'docker/Dockerfile': '' }, 'To build api/go.mod, docker/Dockerfile'],
-  ['Rails', { ...vite, Gemfile: '', 'public/index.html': '' }, 'project with Gemfile'],
+  ['Phoenix', { ...vite, 'mix.exs': '', 'public/index.html': '' }, 'project with mix.exs'],
+  ['Ruby without a server', { ...vite, Gemfile: '', 'public/index.html': '' }, 'Detected Ruby'],
+  ['JRuby', rack('', { '.ruby-version': 'jruby-9.4.8.0' }), '"jruby-9.4.8.0" in .ruby-version'],
   ['a library', node({ scripts: {} }), 'web: node server.js'],
   ['a server whose source a static site would show', { 'requirements.txt': '', 'index.html': '' }, 'Detected Python'],
   ['several programs', { ...go, 'cmd/a/a.go': main, 'cmd/b/b.go': main }, 'Procfile'],
@@ -176,6 +215,15 @@ it.each<[string, Files, string]>([
   ['a repeated process', node({}, { Procfile: 'web: a\n\nweb: b' }), 'line 3 of the Procfile'],
 ])('says what to add for %s', async (_, files, reason) => {
   await expect(generated(files)).rejects.toThrow(reason);
+});
+
+it('compiles no assets for a Rails API, and leaves no secret in its image', async () => {
+  const api = {
+    'config/application.rb': '# require "sprockets/railtie"',
+    'Gemfile.lock': '    sprockets-rails (3.4.2)',
+  };
+  expect(await generated(rails('# gem "propshaft"', api))).not.toContain('precompile');
+  expect(await generated(rails('gem "propshaft"'))).not.toMatch(/^(ENV|ARG) .*SECRET_KEY_BASE/m);
 });
 
 describe('a recipe', () => {
