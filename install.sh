@@ -92,6 +92,8 @@ Installer settings:
                               Default: a signed archive next to this directory, or else pack the release again
   INSTALL_SHOAL_READY_SECONDS How long to wait for the agent to become healthy. Default: 90
   INSTALL_SHOAL_SKIP_CGROUP   Set to "true" to install on a machine that cannot limit the memory of containers
+  INSTALL_SHOAL_SKIP_NEXT_STEPS
+                              Set to "true" to print no next steps, and to create no link for the first admin
   INSTALL_SHOAL_SKIP_START    Set to "true" to install without starting Docker or any service
 
 Requires root, and Linux on x86-64 or arm64. The agent uses the Docker socket, which gives it root access to the machine.
@@ -277,6 +279,7 @@ This host is '$(setting SHOAL_NAME '')' in the mesh, at $ADVERTISE.
 DONE
   print_firewall
   say "  admin token  $STATE/admin.token   (keep it safe: it grants full access)"
+  [ "${INSTALL_SHOAL_SKIP_NEXT_STEPS:-}" != true ] || return 0
   say ''
   say 'Next steps. Use a root shell (sudo -s), because only root can read the admin token:'
   [ -n "$RESTORE" ] || cat <<DONE

@@ -88,6 +88,34 @@ export function saveToken(env: Env, context: string, token: string): string {
   return path;
 }
 
+/** Returns the default name of the context for a host name or an address. */
+export const contextNameOf = (hostname: string): string =>
+  hostname
+    .slice(0, 63)
+    .replace(/[^a-z0-9]+/g, '-')
+    .replace(/^-|-$/g, '');
+
+interface Login {
+  readonly urls: readonly URL[];
+  readonly token: string;
+  /** The CA to pin, in PEM. */
+  readonly ca: string | undefined;
+}
+
+/** Saves a login as the current context. */
+export async function saveLogin(env: Env, name: string, { urls, token, ca }: Login): Promise<Context> {
+  const { caFile } = savedFiles(env, name);
+  const { contexts } = await readContexts(env);
+  if (ca !== undefined) writePrivate(caFile, ca);
+  const context = {
+    api: urls.map(({ href }) => href.replace(/\/$/, '')),
+    tokenFile: saveToken(env, name, token),
+    ...(ca === undefined ? {} : { caFile }),
+  };
+  await writeContexts(env, { current: name, contexts: { ...contexts, [name]: context } });
+  return context;
+}
+
 /** Atomically writes a file that only its owner can read. */
 export function writePrivate(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });

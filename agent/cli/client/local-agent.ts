@@ -41,6 +41,10 @@ export function isLocalWorker(env: Readonly<Record<string, string | undefined>>)
   return isReadable(path) && readFileSync(path, 'utf8').includes('"isWorker":true');
 }
 
+/** Checks whether this machine is a host of a mesh, as far as this user can tell. */
+export const hasLocalMesh = (env: Readonly<Record<string, string | undefined>>): boolean =>
+  isReadable(join(dataDirOf(env), 'mesh.json'));
+
 const dataDirOf = (env: Readonly<Record<string, string | undefined>>): string => env.SHOAL_DATA_DIR || '/var/lib/shoal';
 
 function isReadable(path: string): boolean {

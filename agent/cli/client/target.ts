@@ -3,7 +3,7 @@ import { exitCodes } from '../../../protocol/errors.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { systemReason } from '../local-file.ts';
 import { type Context, type Contexts, contextNotFound, readContexts } from './contexts.ts';
-import { type LocalAgent, localAgent } from './local-agent.ts';
+import { hasLocalMesh, type LocalAgent, localAgent } from './local-agent.ts';
 
 /** The API addresses to try, in order, and the token to send. */
 export interface Target {
@@ -41,6 +41,13 @@ export async function resolveTarget(flags: TargetFlags, env: Env): Promise<Targe
     ca: readCa(chosen?.context.caFile),
     source: describeSource(addresses, chosen?.name),
   };
+}
+
+/** Checks whether any flag, variable, saved context or local agent leads to a mesh. @throws CliError like `resolveTarget` */
+export async function knowsMesh(flags: TargetFlags, env: Env): Promise<boolean> {
+  if (flags.api || flags.tokenFile || env.SHOAL_API || env.SHOAL_TOKEN_FILE || env.SHOAL_CONTEXT) return true;
+  if (Object.keys((await readContexts(env)).contexts).length > 0 || hasLocalMesh(env)) return true;
+  return readToken(localAgent(env).tokenFile, { isDefault: true }) !== undefined;
 }
 
 function describeSource(addresses: string | undefined, context: string | undefined): string {

@@ -6,6 +6,7 @@ import { shellQuote } from '../../../../protocol/foundation/shell-quote.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { JoinCommand } from '../../../../protocol/schemas/foundation/join-token.ts';
 import { CliError, usageError } from '../../cli-error.ts';
+import { knowsMesh } from '../../client/target.ts';
 import type { Handle } from '../../command-module.ts';
 import { joinOptions, type TokenFlags, tokenRequestOf } from '../../flags/join-token.ts';
 import { option } from '../../flags/option.ts';
@@ -17,6 +18,7 @@ import { count, printable } from '../../view/format.ts';
 
 interface AddFlags extends TokenFlags {
   readonly advertise?: string;
+  readonly release?: string;
   readonly detach?: boolean;
 }
 
@@ -28,7 +30,9 @@ const HEALTHY_TIMEOUT_MS = 300_000;
 export function addHostAdd(host: Command, handle: Handle): void {
   const add = host
     .command('add')
-    .description('Print a command that installs Shoal on a machine and joins it, or run that command over SSH')
+    .description(
+      'Add a machine over SSH, or print the command that adds it. Without a mesh, create one on the machine and sign in',
+    )
     .argument(
       '[destination]',
       'USER@MACHINE or ssh://USER@MACHINE:PORT. The user must be root, or have sudo without a password',
@@ -49,6 +53,7 @@ export function addHostAdd(host: Command, handle: Handle): void {
         ),
       )
       .option('--advertise <address>', 'Address that other hosts use to reach it, if it has several')
+      .option('--release <file>', 'Archive to install on the first host. Default: the checkout that this CLI runs in')
       .option('-d, --detach', 'Print the command without waiting for the host. This is the default outside a terminal'),
     addHost,
   );
@@ -60,7 +65,20 @@ async function addHost(session: Session, flags: AddFlags, [destination]: readonl
     (destination ?? flags.advertise ?? (flags.worker ? undefined : flags.name)) !== undefined
   )
     throw usageError('--uses cannot be combined with a destination, --name or --advertise, which describe one host');
+  if (!(await knowsMesh(session.options, (session.io.confinement ?? session.io).env))) {
+    if (destination === undefined)
+      throw usageError(
+        'this CLI is signed in to no mesh',
+        'create one with shoal host add USER@MACHINE, or sign in with shoal login HOST',
+      );
+    const { setUpFirstHost } = await import('../../first-host.ts');
+    return setUpFirstHost(session, flags, destination);
+  }
   const api = await session.api();
+  if (flags.release !== undefined)
+    session.warn(
+      '--release is not used, because a host gets the version of its mesh. To change that: shoal mesh upgrade',
+    );
   const response = await api.call('createJoinCommand', { body: tokenRequestOf(flags) });
   const options = (['name', 'advertise'] as const).flatMap((key) =>
     flags[key] && !(flags.worker && key === 'name') ? `--${key} ${shellQuote(flags[key])}` : [],
@@ -90,7 +108,8 @@ async function addOverSsh(session: Session, destination: string, created: JoinCo
       next: 'fix the error above and try again. If sudo needs a password, run "shoal host add" and paste its command on the machine',
     });
     const token = (await api.list('listTokens')).find(({ id }) => id === created.id);
-    if (token?.usedBy.length === 0) return session.done(`${destination} is a member of the mesh`, { hosts: [] });
+    if (token?.usedBy.length === 0)
+      return session.done(`${destination} is already a member of the mesh`, { hosts: [] });
     const hosts = await waitForHosts(session, created);
     if (session.options.json === true) session.json({ hosts });
   } finally {

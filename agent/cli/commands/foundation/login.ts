@@ -6,12 +6,12 @@ import type { UserSession } from '../../../../protocol/schemas/foundation/user.t
 import { ask, canAsk } from '../../ask.ts';
 import { CliError, hasCode, usageError, withNext } from '../../cli-error.ts';
 import {
+  contextNameOf,
   contextNotFound,
   readContexts,
   savedFiles,
-  saveToken,
+  saveLogin,
   writeContexts,
-  writePrivate,
 } from '../../client/contexts.ts';
 import { fingerprintOf, readServerCa } from '../../client/read-server-ca.ts';
 import { parseApiUrls, readToken, resolveTarget, type Target } from '../../client/target.ts';
@@ -63,12 +63,7 @@ async function login(session: Session, flags: LoginFlags, args: readonly string[
   const [url] = urls;
   if (url === undefined || !urls.every(isSecure))
     throw usageError('plain HTTP is allowed only for localhost', 'shoal login https://HOST:7443');
-  const name =
-    session.options.context ??
-    url.hostname
-      .slice(0, 63)
-      .replace(/[^a-z0-9]+/g, '-')
-      .replace(/^-|-$/g, '');
+  const name = session.options.context ?? contextNameOf(url.hostname);
   const { caFile } = savedFiles(env, name);
   const { contexts } = await readContexts(env);
   const ca = url.protocol === 'https:' ? await chooseCa(session, url, flags, contexts[name]?.caFile) : undefined;
@@ -76,13 +71,7 @@ async function login(session: Session, flags: LoginFlags, args: readonly string[
   const { token, user, isSetupRequired } = await obtainToken(session, flags, anonymous);
   const id = user ?? (await session.connect({ ...anonymous, token }).call('getMe')).id;
 
-  if (ca !== undefined) writePrivate(caFile, ca);
-  const context = {
-    api: urls.map(({ href }) => href.replace(/\/$/, '')),
-    tokenFile: saveToken(env, name, token),
-    ...(ca === undefined ? {} : { caFile }),
-  };
-  await writeContexts(env, { current: name, contexts: { ...contexts, [name]: context } });
+  const context = await saveLogin(env, name, { urls, token, ca });
   const result = { context: name, user: id, isSetupRequired, ...context, caFingerprint: ca && fingerprintOf(ca) };
   session.done(printable(`signed in as ${id}; the current context is ${name}`), result);
   if (isSetupRequired) session.info('this mesh requires a second factor; set it up first: shoal user totp add');
