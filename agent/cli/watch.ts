@@ -230,7 +230,7 @@ function adviceFor(code: string, operation: AppOperation): string {
       return 'free up disk space on those hosts, for example with docker system prune, and deploy again';
     case 'unplaceable':
       if (operation.skipped !== undefined) return 'fix what the hosts name, and deploy again';
-      if (operation.decisions.at(-1)?.refusals.some(({ rule }) => rule === 'platform' || rule === 'low-disk'))
+      if (operation.decisions.at(-1)?.refusals.some(({ rule }) => ['platform', 'gpus', 'low-disk'].includes(rule)))
         return `shoal op why ${operation.id}   (then fix what the hosts name, or add a host)`;
       return operation.rollout === undefined
         ? `shoal op why ${operation.id}   (then reduce the replicas or their memory, or add a host)`

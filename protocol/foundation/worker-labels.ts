@@ -6,6 +6,12 @@ export const DETECTED_LABELS: ReadonlySet<string> = new Set(
   'host arch os distro kernel cores memory virtual engine behind-nat was-reachable worker-host'.split(' '),
 );
 
+/** The label with the number of a host's NVIDIA GPUs. The host reports it if it detects any, and an admin can override it. */
+export const GPUS_LABEL = 'gpus';
+
+/** Checks whether a value of that label is a number of GPUs. */
+export const isGpuCount = (value = ''): boolean => /^\d{1,3}$/.test(value);
+
 /** The label that the mesh gives every worker. */
 export const WORKER_LABEL = 'worker-host';
 

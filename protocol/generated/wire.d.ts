@@ -218,6 +218,9 @@ export namespace shoal {
             /** Requirement entryBytes. */
             entryBytes?: (number|null);
 
+            /** Requirement gpus. */
+            gpus?: (string|null);
+
             /**
              * Encodes the specified Requirement message. Does not implicitly {@link shoal.auction.Requirement.verify|verify} messages.
              * @param message Requirement message or plain object to encode
@@ -289,6 +292,9 @@ export namespace shoal {
 
                 /** Requirement entryBytes */
                 entryBytes?: (number|null);
+
+                /** Requirement gpus */
+                gpus?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -743,6 +749,75 @@ export namespace shoal {
         }
 
         /**
+         * Properties of a GpuUse.
+         * @deprecated Use shoal.auction.GpuUse.$Properties instead.
+         */
+        interface IGpuUse extends shoal.auction.GpuUse.$Properties {
+        }
+
+        /** Represents a GpuUse. */
+        class GpuUse {
+
+            /**
+             * Constructs a new GpuUse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: shoal.auction.GpuUse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GpuUse total. */
+            total: number;
+
+            /** GpuUse used. */
+            used: number;
+
+            /** GpuUse perReplica. */
+            perReplica: number;
+
+            /**
+             * Encodes the specified GpuUse message. Does not implicitly {@link shoal.auction.GpuUse.verify|verify} messages.
+             * @param message GpuUse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: shoal.auction.GpuUse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GpuUse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {shoal.auction.GpuUse & shoal.auction.GpuUse.$Shape} GpuUse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): shoal.auction.GpuUse & shoal.auction.GpuUse.$Shape;
+        }
+
+        namespace GpuUse {
+
+            /** Properties of a GpuUse. */
+            interface $Properties {
+
+                /** GpuUse total */
+                total?: (number|null);
+
+                /** GpuUse used */
+                used?: (number|null);
+
+                /** GpuUse perReplica */
+                perReplica?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GpuUse. */
+            type $Shape = shoal.auction.GpuUse.$Properties;
+        }
+
+        /**
          * Properties of an Offer.
          * @deprecated Use shoal.auction.Offer.$Properties instead.
          */
@@ -811,6 +886,9 @@ export namespace shoal {
 
             /** Offer displaced. */
             displaced: shoal.auction.Displaced.$Properties[];
+
+            /** Offer gpuUse. */
+            gpuUse?: (shoal.auction.GpuUse.$Properties|null);
 
             /**
              * Encodes the specified Offer message. Does not implicitly {@link shoal.auction.Offer.verify|verify} messages.
@@ -886,6 +964,9 @@ export namespace shoal {
 
                 /** Offer displaced */
                 displaced?: (shoal.auction.Displaced.$Properties[]|null);
+
+                /** Offer gpuUse */
+                gpuUse?: (shoal.auction.GpuUse.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

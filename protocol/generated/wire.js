@@ -285,6 +285,7 @@ export const shoal = $root.shoal = (() => {
             Requirement.prototype.hasVolumesHere = null;
             Requirement.prototype.revision = null;
             Requirement.prototype.entryBytes = null;
+            Requirement.prototype.gpus = null;
 
             let $oneOfFields;
 
@@ -315,6 +316,12 @@ export const shoal = $root.shoal = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Requirement.prototype, "_entryBytes", {
                 get: $util.oneOfGetter($oneOfFields = ["entryBytes"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Requirement.prototype, "_gpus", {
+                get: $util.oneOfGetter($oneOfFields = ["gpus"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -361,6 +368,8 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(122).string(message.revision);
                 if (message.entryBytes != null && $Object.hasOwnProperty.call(message, "entryBytes"))
                     writer.uint32(128).uint32(message.entryBytes);
+                if (message.gpus != null && $Object.hasOwnProperty.call(message, "gpus"))
+                    writer.uint32(138).string(message.gpus);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -522,6 +531,13 @@ export const shoal = $root.shoal = (() => {
                                 break;
                             message.entryBytes = reader.uint32();
                             message._entryBytes = "entryBytes";
+                            continue;
+                        }
+                    case 17: {
+                            if (wireType !== 2)
+                                break;
+                            message.gpus = reader.stringVerify();
+                            message._gpus = "gpus";
                             continue;
                         }
                     }
@@ -1311,6 +1327,112 @@ export const shoal = $root.shoal = (() => {
             return Refusal;
         })();
 
+        auction.GpuUse = (function() {
+
+            const GpuUse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            GpuUse.prototype.total = 0;
+            GpuUse.prototype.used = 0;
+            GpuUse.prototype.perReplica = 0;
+
+            GpuUse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.total != null && $Object.hasOwnProperty.call(message, "total") && message.total !== 0)
+                    writer.uint32(8).uint32(message.total);
+                if (message.used != null && $Object.hasOwnProperty.call(message, "used") && message.used !== 0)
+                    writer.uint32(16).uint32(message.used);
+                if (message.perReplica != null && $Object.hasOwnProperty.call(message, "perReplica") && message.perReplica !== 0)
+                    writer.uint32(24).uint32(message.perReplica);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            GpuUse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.shoal.auction.GpuUse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.total = value;
+                            else
+                                delete message.total;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.used = value;
+                            else
+                                delete message.used;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.perReplica = value;
+                            else
+                                delete message.perReplica;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return GpuUse;
+        })();
+
         auction.Offer = (function() {
 
             const Offer = function (properties) {
@@ -1339,6 +1461,7 @@ export const shoal = $root.shoal = (() => {
             Offer.prototype.rivals = null;
             Offer.prototype.spreadValues = $util.emptyArray;
             Offer.prototype.displaced = $util.emptyArray;
+            Offer.prototype.gpuUse = null;
 
             let $oneOfFields;
 
@@ -1397,6 +1520,8 @@ export const shoal = $root.shoal = (() => {
                 if (message.displaced != null && message.displaced.length)
                     for (let i = 0; i < message.displaced.length; ++i)
                         $root.shoal.auction.Displaced.encode(message.displaced[i], writer.uint32(138).fork(), _depth + 1).ldelim();
+                if (message.gpuUse != null && $Object.hasOwnProperty.call(message, "gpuUse"))
+                    $root.shoal.auction.GpuUse.encode(message.gpuUse, writer.uint32(146).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1572,6 +1697,12 @@ export const shoal = $root.shoal = (() => {
                             if (!(message.displaced && message.displaced.length))
                                 message.displaced = [];
                             message.displaced.push($root.shoal.auction.Displaced.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 2)
+                                break;
+                            message.gpuUse = $root.shoal.auction.GpuUse.decode(reader, reader.size(), $undefined, _depth + 1, message.gpuUse);
                             continue;
                         }
                     }

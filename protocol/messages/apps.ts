@@ -113,6 +113,7 @@ export const apps = {
   'apps.crashed-after-rollout': 'Version {version} crashed within {seconds} s of its rollout: {name} {reason}.',
   'apps.crashed-after-deploy': 'The new version crashed within {seconds} s of its rollout: {name} {reason}.',
   'apps.version': 'v{version}',
+  'apps.version-other': 'another version',
   'apps.version-of-deploy': 'deploy {number}',
   'apps.version-of-changed-deploy': 'deploy {number} (changed)',
   'apps.title-version': '{app} {version}',
@@ -141,6 +142,9 @@ export const apps = {
   'apps.title-global': '{title}, one replica per host',
   'apps.title-cluster': '{title} in {cluster}',
   'apps.title-rebalance': 'rebalance, {count} {count|move|moves}',
+  'apps.waiting-for-peers': 'waiting for {apps}, because peers are replaced one at a time',
+  'apps.peer-failed':
+    '{app} was not replaced, because its peer {other} has failed. See why with shoal op show {id}, fix that, and try again.',
   'apps.waiting-for-continue': 'the canary is running; go on with: shoal rollout continue {app}',
   'apps.waiting-for-resume': 'paused; go on with: shoal rollout resume {app} ({reason})',
   'apps.step-awaiting-health': 'waiting for its health check to pass',

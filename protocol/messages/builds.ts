@@ -26,6 +26,8 @@ export const builds = {
   'builds.worker-log-too-long': 'The worker sent more than 256 MiB of output. Make the steps print less.',
   'builds.worker-builds-full': "this member already serves {count} of the team's builds on workers",
   'builds.stopped': 'The build was stopped.',
+  'builds.no-architecture':
+    '{app} runs on {arch} hosts, and no such host in cluster {cluster} takes this build. Add one, or allow builds on one',
   'builds.other-first': 'the build of another team or user goes first',
   'builds.waiting': 'Waiting for a host. {reasons*; }',
   'builds.no-host':

@@ -16,6 +16,8 @@ export const hosts = {
   'hosts.not-ready-engine': "This host's Docker engine is not responding.",
   'hosts.uncordon-while-draining':
     'Cannot uncordon host "{host}" while it is being drained. Cancel operation {operation} first.',
+  'hosts.label-gpus': 'Label "gpus" is the number of GPUs. Give a whole number, such as gpus=1, or gpus=0 for none.',
+  'hosts.field-gpus': 'must be a whole number from 0 to 999',
   'hosts.label-read-only': 'Label "{label}" is reported by the host and cannot be set. Use another name.',
   'hosts.too-many-labels': 'The host would have {count} labels, but the limit is {max}. Remove some labels.',
   'hosts.not-drained':

@@ -14,6 +14,9 @@ export const placement = {
   'placement.cut-off': 'its tunnel reaches no other host (see `shoal doctor`)',
   'placement.engine-unreachable': 'the Docker engine is not responding',
   'placement.platform': 'the image is built for {platforms}, but the host is {host}',
+  'placement.gpus':
+    'needs {needed} {needed|GPU|GPUs}, and the host has {count}. If that is wrong, set the number with shoal host set HOST --label gpus=COUNT',
+  'placement.score-gpus': 'replicas use {used} of {total} {total|GPU|GPUs}',
   'placement.filled-disk':
     "this version filled the host's disk in the last hour. Deploy a fix, or try again with shoal restart {app}",
   'placement.low-disk': "Docker's disk has {free} free, and pulling the image needs at least {needed}",

@@ -120,6 +120,9 @@ export const stacks = {
   'stacks.volumes-kept':
     'This deploy created and kept the {volumes|volume|volumes} {volumes}. The next deploy uses that data, even if it is incomplete. To start empty, remove an unused volume with: shoal volume rm STACK/VOLUME',
   'stacks.awaiting-job': 'waiting for the job to complete',
+  'stacks.peers-in-turn':
+    '{apps} seem to form a cluster, so they are replaced one at a time. Each waits until the last is up again, and a failure stops the deploy.',
+  'stacks.peers-first': 'Peers that are not up start first: {names}. Then Shoal replaces {apps}.',
   'stacks.stops-first': '{name} stops first and is down until its replacement is ready, because {reason}.',
   'stacks.replicas-stop-first':
     'The replicas of {name} stop before their replacements start, {max} at a time, because {reason}.',

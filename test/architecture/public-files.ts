@@ -61,7 +61,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/database-links core/floating core/literals core/network-model core/public-dns`,
   'foundation/operations': `change-operation host-tasks op operation-kind run-operation
     step-scope steps core/`,
-  'workloads/placement': `core/host-ties auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
+  'workloads/placement': `core/gpus core/platforms core/host-ties auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
     core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms core/trusted-bid
     core/ports core/rebalance core/recent-failures core/requirement core/resolved-spec core/share-limits
     core/preemption core/shortfall core/types core/victims`,

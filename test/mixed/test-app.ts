@@ -217,7 +217,7 @@ export function filesOf(release: Release, dice: Dice, layout: Layout, isBuilt = 
       },
     ),
     db: hasVolume ? service('db', { volumes: ['data:/data'] }, { routes: ['80'] }) : undefined,
-    // It is a peer of `db`, so the two prefer different hosts.
+    // It is a peer of `db`, so the two prefer different hosts, and are replaced one at a time.
     db2: hasPeer ? service('db2', { volumes: ['/peer'] }) : undefined,
     worker: dice.chance('worker') ? service('worker', {}) : undefined,
     cron: has('jobs', 'cron', 0.5)

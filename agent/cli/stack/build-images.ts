@@ -3,12 +3,13 @@ import { relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Build } from '../../../protocol/compose/map-project.ts';
 import { notice } from '../../../protocol/compose/notices.ts';
-import { settingsHashOf } from '../../../protocol/compose/source/built-images.ts';
+import { buildTargetIn, settingsHashOf } from '../../../protocol/compose/source/built-images.ts';
 import { checkBuilds } from '../../../protocol/compose/source/check-builds.ts';
 import type { LoadedSource } from '../../../protocol/compose/source/load-source.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Build as MeshBuild } from '../../../protocol/schemas/stacks/build.ts';
 import type { BuildSecret } from '../../../protocol/schemas/stacks/build-context.ts';
+import type { BuildTarget } from '../../../protocol/schemas/stacks/build-definition.ts';
 import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { BuiltImage } from '../../../protocol/schemas/stacks/stack-source.ts';
 import { INSTALL_FILES } from '../../../protocol/stacks/build-inputs.ts';
@@ -52,11 +53,15 @@ export async function checkLocalBuilds(
 export async function buildImages(
   session: Session,
   name: string,
-  { builds, source }: LoadedSource,
+  { builds, source, document }: LoadedSource,
   flags: StackDeployFlags,
 ): Promise<BuiltImage[]> {
   const isLocal = flags.localBuild || flags.registry !== undefined;
   const pushed = new Map<string, string>();
+  const shareable = (build: Build) => [
+    { ...build, service: '', image: '' },
+    { ...buildTargetIn(document, build), app: '' },
+  ];
   for (const build of builds) {
     if (keepsImage(build, source)) {
       printNotices(session, [
@@ -64,10 +69,8 @@ export async function buildImages(
       ]);
       continue;
     }
-    // Services often share one build, and differ only in their command.
-    const first = builds.find((other) =>
-      isDeepStrictEqual({ ...other, service: build.service, image: build.image }, build),
-    );
+    // Services often share one build, and differ only in their command. Other placement rules may mean another architecture.
+    const first = builds.find((other) => isDeepStrictEqual(shareable(other), shareable(build)));
     const shared = first && pushed.get(first.image);
     if (shared !== undefined) {
       pushed.set(build.image, shared);
@@ -83,7 +86,7 @@ export async function buildImages(
     const secrets = (build.secrets ?? []).map(withoutStandIn);
     const digest = await (setting || isLocal
       ? buildLocally(session, { ...build, secrets }, TAG, flags.registry)
-      : buildOnMesh(session, name, { ...build, secrets }, source.root, flags));
+      : buildOnMesh(session, name, { ...build, secrets, runsOn: buildTargetIn(document, build) }, source.root, flags));
     pushed.set(build.image, `${build.image}@${digest}`);
   }
   return builds.flatMap((build) => {
@@ -132,11 +135,11 @@ function localOnlySetting(build: Build): string | undefined {
 async function buildOnMesh(
   session: Session,
   stack: string,
-  build: Build,
+  build: Build & { readonly runsOn: BuildTarget | undefined },
   root: string,
   { buildMemory }: StackDeployFlags,
 ) {
-  const { context, dockerfile, dockerfileInline, target, args, secrets = [] } = build;
+  const { context, dockerfile, dockerfileInline, target, args, runsOn, secrets = [] } = build;
   const recipePath = resolve(context, dockerfile ?? 'Dockerfile');
   // The upload follows links only for these.
   for (const path of [context, recipePath, `${recipePath}.dockerignore`, resolve(context, '.dockerignore')])
@@ -158,6 +161,7 @@ async function buildOnMesh(
     }),
     secretPaths: secrets.flatMap(({ file }) => file ?? []),
     repository: build.image,
+    ...(runsOn && { runsOn }),
     tag: TAG,
     ...(buildMemory && { limits: { memoryBytes: parseMemory(buildMemory) } }),
   });
@@ -172,10 +176,11 @@ async function findDeployedEquivalent(session: Session, built: MeshBuild): Promi
   const apps = (await api.find('getStack', { params: { stack } })).item?.apps ?? [];
   const deployed = apps.map(({ image }) => image).filter((image) => image.startsWith(`${repository}@`));
   if (deployed.length === 0) return undefined;
-  const inputsOf = ({ source, recipe, result }: MeshBuild) => [
+  const inputsOf = ({ source, recipe, result, attempts }: MeshBuild) => [
     source.type === 'upload' && source.contextHash,
     recipe,
     result?.baseImages,
+    attempts.at(-1)?.arch,
   ];
   return (await api.list('listBuilds', { query: { stack, repository } })).find(
     (each) =>

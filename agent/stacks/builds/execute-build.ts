@@ -49,6 +49,8 @@ function isUnconfined({ records, extensions }: BuildsDeps, { stack, cluster, def
 /** The parts of a job that do not depend on its source. */
 type Job = Omit<ImageJob, 'recipe' | 'context' | 'tag' | 'annotations'> & {
   readonly secretIds: readonly (string | undefined)[];
+  /** The architecture of the host that runs the Docker build. */
+  readonly arch: string;
   /** Present if a worker runs the Docker build. */
   readonly worker: WorkerBuild | undefined;
 };
@@ -83,6 +85,7 @@ export async function executeBuild(
     ...secrets,
     resolveBase: baseResolver(deps.images, { actor, stack, signal }),
     resolveFrontend: baseResolver(deps.images, { actor: anonymous, signal }),
+    arch: build.attempts.at(-1)?.arch ?? '',
     worker,
     cacheScope: `${team ?? ''}/${stackIdOf(records, stack)}`,
     allowList: () => allowListOf(records, 'team', team),

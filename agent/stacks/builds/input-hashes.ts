@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ContextEntries } from '../../../protocol/build-context/pack-context.ts';
-import type { ResolvedRecipe } from '../../../protocol/detect/detect-recipe.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { Build } from '../../../protocol/schemas/stacks/build.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
@@ -16,7 +15,6 @@ import type { Commit } from './source/git.ts';
 import { type SelectedSource, selectSource } from './source/select-source.ts';
 
 const ENTRIES_PER_TURN = 500;
-const PLATFORM = `linux/${process.arch === 'x64' ? 'amd64' : process.arch}`;
 
 type Deps = Pick<BuildsDeps, 'records' | 'images' | 'engine'>;
 
@@ -29,6 +27,8 @@ type InputHashes = readonly string[];
 
 interface Job extends SelectedSource {
   readonly commit?: string;
+  /** The architecture of the host that builds. An image for another one is never up to date. */
+  readonly arch: string;
   readonly secretIds: readonly (string | undefined)[];
   readonly resolveBase: ResolveBase;
 }
@@ -40,13 +40,17 @@ interface Job extends SelectedSource {
  */
 export async function inputHashes(
   deps: Deps,
-  { stack, recipe }: Pick<Build, 'stack' | 'recipe'>,
+  { stack, recipe, arch }: Pick<Build, 'stack' | 'recipe'> & Pick<Job, 'arch'>,
   { tree, commit }: Commit,
   signal: AbortSignal,
 ): Promise<InputHashes> {
   const { records, images } = deps;
   const resolveBase = baseResolver(images, { actor: buildActor(records, { stack }), stack, signal });
-  return hashSource(deps.engine, { ...(await selectSource(tree, recipe)), commit, secretIds: [], resolveBase }, signal);
+  return hashSource(
+    deps.engine,
+    { ...(await selectSource(tree, recipe)), commit, arch, secretIds: [], resolveBase },
+    signal,
+  );
 }
 
 /** Like `inputHashes`, for a build that has already chosen its files, secrets and base images. */
@@ -57,7 +61,7 @@ export async function hashSource(
 ): Promise<InputHashes> {
   const { recipe, entries, secretIds, resolveBase } = job;
   try {
-    const inputs = inputsOf(recipe, job.commit);
+    const inputs = inputsOf(job);
     if (inputs === undefined || inputs.images.length > IMAGES_MAX) return [];
     const bases: (string | undefined)[] = [];
     for (const image of inputs.images)
@@ -70,6 +74,7 @@ export async function hashSource(
       bases,
       recipe.secrets ?? [],
       secretIds,
+      job.arch,
     ];
     const { read, all } = await hashFiles(entries, inputs);
     return [[read], [all, recipe.args ?? {}]].map((own) =>
@@ -84,8 +89,11 @@ export async function hashSource(
   }
 }
 
-function inputsOf(recipe: ResolvedRecipe, commit: string | undefined): DockerfileInputs | undefined {
-  const settings = { args: { ...recipe.args, ...(commit && { [COMMIT_VARIABLE]: commit }) }, platform: PLATFORM };
+function inputsOf({ recipe, commit, arch }: Job): DockerfileInputs | undefined {
+  const settings = {
+    args: { ...recipe.args, ...(commit && { [COMMIT_VARIABLE]: commit }) },
+    platform: `linux/${arch}`,
+  };
   if (recipe.type !== 'script')
     return dockerfileInputs(recipe.dockerfileInline ?? '', { ...settings, target: recipe.target });
   // A script has no ARG instructions. It declares the commit by naming it.

@@ -6,11 +6,10 @@ import { ownerOf } from '../../foundation/access/core/access.ts';
 import { teamCountOf } from '../../foundation/access/core/tenants.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { readCluster } from '../../foundation/hosts/core/clusters.ts';
-import { match } from '../../foundation/hosts/core/constraints.ts';
-import { mayRunOn } from '../../foundation/hosts/core/worker-rules.ts';
 import { Auctioneer } from '../../workloads/placement/auctioneer.ts';
 import { BUILDS_APP_UID } from '../../workloads/placement/core/share-limits.ts';
 import type { Requirement } from '../../workloads/placement/core/types.ts';
+import { allowsBuilds, architectureFor, buildHostsOf, targetOfBuild } from './build-architecture.ts';
 import { fitLimits } from './core/fit-limits.ts';
 import { mustYield } from './core/must-yield.ts';
 import { type Attempt, currentAttempt } from './core/progress.ts';
@@ -22,7 +21,6 @@ const BUILDS_PER_HOST_MAX = 4;
 /** For one team on one member. A worker may accept any number, and each takes a checkout on the member. */
 const COORDINATED_MAX = 8;
 const REASONS_MAX = 3;
-const allowsBuilds: Constraint = { label: 'builds', op: '!=', values: ['off'] };
 
 export type BuildPlacement =
   | {
@@ -46,10 +44,10 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
   const all = isDivided ? records.list(buildRecords.prefix()).map(({ value }) => withTeam(value)) : [];
   const { team } = withTeam(build);
   if (mustYield({ ...build, team }, all, clock.nowMs())) return { ok: false, reasons: [msg('builds.other-first')] };
-  const constraints = [...selector, allowsBuilds];
-  const eligible = view
-    .hosts()
-    .filter((host) => match(host.labels, constraints).ok && mayRunOn(records, host.hostId, build));
+  const hosts = hostsFor(deps, build);
+  if ('reason' in hosts) return { ok: false, reasons: [hosts.reason] };
+  const { eligible } = hosts;
+  const constraints = [...selector, allowsBuilds, ...hosts.constraints];
   if (eligible.some(({ worker }) => worker) && coordinatedCount(deps, team) >= COORDINATED_MAX)
     return { ok: false, reasons: [msg('builds.worker-builds-full', { count: COORDINATED_MAX })] };
   const limits = fitLimits(
@@ -86,9 +84,33 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
     };
   }
   const { hostId, containerId: claimId, reservationId } = outcome;
-  const attempt = { claimId, hostId, hostName: view.nameOf(hostId), startedAt: timestamp({ nowMs: clock.nowMs() }) };
+  const attempt = {
+    claimId,
+    hostId,
+    hostName: view.nameOf(hostId),
+    arch: view.host(hostId)?.labels.arch ?? '',
+    startedAt: timestamp({ nowMs: clock.nowMs() }),
+  };
   const coordinator = !view.abilitiesOf(hostId).canRunDataTasks && { coordinatorId: deps.hostId };
   return { ok: true, reservationId, limits, attempt: { ...attempt, ...coordinator } };
+}
+
+/** Narrows the hosts of a build to the architecture of those that will run its image. */
+function hostsFor(
+  deps: BuildsDeps,
+  build: Build,
+):
+  | { readonly reason: Message }
+  | { readonly eligible: ReturnType<typeof buildHostsOf>; readonly constraints: readonly Constraint[] } {
+  const all = buildHostsOf(deps, build);
+  const target = targetOfBuild(deps.records, build);
+  const arch = architectureFor(deps, build, target);
+  if (target === undefined || arch === undefined || all.length === 0) return { eligible: all, constraints: [] };
+  const eligible = all.filter(({ labels }) => labels.arch === arch);
+  if (eligible.length === 0)
+    return { reason: msg('builds.no-architecture', { app: target.app, arch, cluster: build.cluster }) };
+  const constraints: Constraint[] = [{ label: 'arch', op: '==', values: [arch] }];
+  return { eligible, constraints };
 }
 
 const coordinatedCount = ({ records, hostId }: BuildsDeps, team: string | undefined): number =>

@@ -29,6 +29,7 @@ import { releaseCommandsBefore } from './core/release-command-order.ts';
 import { blamingApp } from './delete-parts.ts';
 import type { StacksDeps } from './deps.ts';
 import { jobFailure, withLastOutput } from './last-output.ts';
+import { beginInTurn, startsBeforePeer } from './peer-steps.ts';
 import { onStack, type StackStep } from './stack-step.ts';
 
 const summaries = {
@@ -65,13 +66,13 @@ async function deployApp(
   const { name, spec } = app;
   const { stack, scope } = step;
   const { change } = appOf(step.operation, name);
-  if (!scope.hasBegun && !(await awaitDependencies(step, changes, app))) {
+  const mayBegin = scope.hasBegun || (await awaitDependencies(step, changes, app));
+  if (scope.attempt > 1) await awaitOtherStarts(step);
+  // The begin is recorded first, so that a revert also covers a deploy whose response was lost.
+  if (!mayBegin || !(await beginInTurn(step, changes, name))) {
     scope.summary = { message: msg('stacks.not-started'), isSkipped: true };
     return;
   }
-  if (scope.attempt > 1) await awaitOtherStarts(step);
-  // Recorded first, so that a revert also covers a deploy whose response was lost.
-  scope.begin();
   if (change === 'recreate') await step.perform('recreate', [{ kind: 'app.delete', stack, app: name }]);
   await stopRuns(step, name, ({ id }) => planned.replacedRuns.includes(id));
   const operationId = await step.send('deploy', { ...planned.deploy, spec });
@@ -188,6 +189,7 @@ async function awaitDependencies(
   const unmet = (operation = step.operation) => [
     ...dependsOn.flatMap((dependency) => {
       const app = appOf(operation, dependency.app);
+      if (startsBeforePeer(step, changes, name, app)) return [];
       const hasPorts = publishedPortsOf(changes, app.name).length > 0;
       return isMet(dependency, app, deps.view.containersOf(stack, app.name), hasPorts) ? [] : app;
     }),

@@ -21,6 +21,7 @@ import type { StacksDeps } from './deps.ts';
 import { seedDeletionsOf } from './directories.ts';
 import { forkSteps } from './extension-points.ts';
 import { describeLeftovers, isOfKeptSecret, keptApps } from './leftovers.ts';
+import { awaitRevertOfPeers } from './peer-steps.ts';
 import { stopReleaseCommands } from './run-release-command.ts';
 import { onStack, type StackStep } from './stack-step.ts';
 
@@ -63,13 +64,18 @@ async function revertApps(step: StackStep, changes: ChangeSet, kept: ReadonlySet
   const apps = changes.apps.filter(
     ({ name, undo }) => !kept.has(name) && appOf(operation, name).attempts > 0 && undo.length > 0,
   );
+  const reverted = apps.map(({ name }) => name);
+  const revertInTurn = (app: AppChanges) => async (inner: StackStep) => {
+    await awaitRevertOfPeers(inner, changes, app.name, reverted);
+    await revertApp(inner, changes, app);
+  };
   await scope.all(
-    apps.map((app) => [`revert ${app.name}`, onStack(deps, (inner) => revertApp(inner, changes, app))]),
+    apps.map((app) => [`revert ${app.name}`, onStack(deps, revertInTurn(app))]),
     { keepsGoing: true },
   );
   scope.summary =
     apps.length > 0
-      ? { message: msg('stacks.apps-reverted', { names: apps.map(({ name }) => name) }) }
+      ? { message: msg('stacks.apps-reverted', { names: reverted }) }
       : { message: msg('stacks.nothing-to-undo'), isSkipped: true };
   return [...kept];
 }

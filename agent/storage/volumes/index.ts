@@ -31,7 +31,7 @@ import { hasLocalData, pluginsOf } from './core/mounts.ts';
 import type { OnVolumes, VolumeOperationType } from './core/operations.ts';
 import { isVolumeWork } from './core/operations.ts';
 import { refuseLocal, refuseUsed } from './core/plugins.ts';
-import { relationsOf } from './core/related-apps.ts';
+import { peersOf, relationsOf } from './core/related-apps.ts';
 import { checkSharing, writerCommands } from './core/sharing.ts';
 import { createVolumeOnHost, resetVolumeOnHost } from './create-volume.ts';
 import { localDataHost } from './data-host.ts';
@@ -241,6 +241,7 @@ function placementOf(context: VolumesContext): VolumePlacement {
       const { peerGroups, ties } = relationsOf(records, stack);
       return [...peerGroups.flat(), ...ties.flatMap(({ app, needed }) => [app, needed])];
     },
+    peersOf: ({ stack, name }) => peersOf(relationsOf(records, stack), name),
     ofDrain: (drain) => drainPlanOf(context, drain),
     movesOf(drain) {
       const latest = new Map(movesOfDrain(drain.id).map((move) => [`${move.stack}/${move.input.volumes[0]}`, move]));

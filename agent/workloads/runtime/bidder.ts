@@ -2,6 +2,7 @@ import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/foundation/private-clus
 import type { ContainerId, ReservationId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { Capacity, UnmanagedContainer } from '../../../protocol/schemas/foundation/host.ts';
+import { gpusOf } from '../../../protocol/workloads/gpu-requests.ts';
 import { DEFAULT_RESERVATION_BYTES } from '../../../protocol/workloads/memory.ts';
 import { replicaReservationOf } from '../../../protocol/workloads/replica-resources.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
@@ -218,6 +219,7 @@ export class Bidder {
         app: `${stack}/${app}`,
         appUid,
         ...replicaReservationOf(spec),
+        ...gpusOf(spec),
         entryBytes: entryBytesOf({ stack, app, cluster }, { ...spec, ports: [...ports] }),
         ports,
       };

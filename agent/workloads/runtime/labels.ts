@@ -136,12 +136,18 @@ export function extraOf({ labels }: Pick<EngineContainer, 'labels'>, meshId: Mes
 }
 
 const keptReplica = (spec: ResolvedSpec): ResolvedSpec => ({
-  ...keptSpec(spec),
+  ...keptWithGpus(spec),
   ...(spec.confinedTo && { confinedTo: spec.confinedTo }),
   // These decide whether the replica may be displaced.
   ...(spec.priority && { priority: spec.priority }),
   ...(spec.retries && { retries: spec.retries }),
-  ...mapExtras(spec, (extra) => ({ ...keptSpec(extra), name: extra.name })),
+  ...mapExtras(spec, (extra) => ({ ...keptWithGpus(extra), name: extra.name })),
+});
+
+/** A host's bids say how many of its GPUs are in use. */
+const keptWithGpus = (spec: ResolvedSpec): ResolvedSpec => ({
+  ...keptSpec(spec),
+  ...(spec.gpus && { gpus: spec.gpus }),
 });
 
 /**

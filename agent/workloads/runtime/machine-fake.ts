@@ -10,12 +10,14 @@ export class FakeMachine implements Machine {
   readonly grantProblems = new Map<string, Message>();
   diskFreeBytes = 100 * 1024 ** 3;
   inventory: HostInventory = {};
-  readonly #facts: MachineFacts;
+  /** The agent reads them when it starts. */
+  readonly known: { -readonly [Name in keyof MachineFacts]: MachineFacts[Name] };
 
   constructor(facts: Partial<MachineFacts> = {}) {
-    this.#facts = {
+    this.known = {
       memoryCapacityBytes: 4 * 1024 ** 3,
       cores: 4,
+      gpus: 0,
       arch: 'amd64',
       os: 'linux',
       distro: 'debian',
@@ -26,7 +28,7 @@ export class FakeMachine implements Machine {
   }
 
   async facts(): Promise<MachineFacts> {
-    return this.#facts;
+    return { ...this.known };
   }
 
   async readInventory(section: keyof HostInventory): Promise<HostInventory> {

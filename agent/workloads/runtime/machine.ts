@@ -7,6 +7,8 @@ import type { PortKey } from '../placement/core/ports.ts';
 export interface MachineFacts {
   readonly memoryCapacityBytes: number;
   readonly cores: number;
+  /** The number of GPUs that NVIDIA's driver has found. */
+  readonly gpus: number;
   /** The CPU architecture by Docker's name, such as amd64 or arm64. */
   readonly arch: string;
   /** Always `linux`. */

@@ -1,4 +1,5 @@
 import type { Digest } from '../../../protocol/digest.ts';
+import { GPUS_LABEL } from '../../../protocol/foundation/worker-labels.ts';
 import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { SharedNetworks } from '../../../protocol/schemas/fleet/adoption.ts';
@@ -166,6 +167,7 @@ export const hostLabels = (
   cores: String(facts.cores),
   /** Whole GiB. */
   memory: String(Math.floor(facts.memoryCapacityBytes / 1024 ** 3)),
+  ...(facts.gpus > 0 && { [GPUS_LABEL]: String(facts.gpus) }),
   virtual: String(facts.isVirtual),
   engine: engineVersion,
   ...identity.labels,

@@ -1,4 +1,4 @@
-import { statfs } from 'node:fs/promises';
+import { readdir, statfs } from 'node:fs/promises';
 import { cpus, networkInterfaces, release, totalmem } from 'node:os';
 import { dockerArch } from '../../foundation/docker/engine.ts';
 import { readIfPresent } from '../../foundation/lib/local-files.ts';
@@ -37,6 +37,7 @@ async function facts(): Promise<MachineFacts> {
   return {
     memoryCapacityBytes: totalmem(),
     cores: cpus().length,
+    gpus: await countGpus(),
     arch: dockerArch(process.arch),
     os: 'linux',
     distro: distroOf(osRelease),
@@ -44,6 +45,13 @@ async function facts(): Promise<MachineFacts> {
     isVirtual: isVirtual(cpuInfo),
   };
 }
+
+/** NVIDIA's driver lists one directory for each GPU. Without the driver, no container could use one. */
+const countGpus = (): Promise<number> =>
+  readdir('/proc/driver/nvidia/gpus').then(
+    (entries) => entries.length,
+    () => 0,
+  );
 
 /** Reads the kernel's socket tables. That is cheaper than binding each candidate port, and never occupies one. */
 async function takenPorts(): Promise<ReadonlySet<PortKey>> {

@@ -39,6 +39,7 @@ export const RefusalRule = Type.Union([
   Type.Literal('not-in-cluster'),
   Type.Literal('constraint'),
   Type.Literal('platform'),
+  Type.Literal('gpus'),
   Type.Literal('low-disk'),
   Type.Literal('failed-before'),
   Type.Literal('engine-unreachable'),
@@ -53,6 +54,9 @@ export const RefusalRule = Type.Union([
   Type.Literal('quota'),
 ]);
 export type RefusalRule = Type.Static<typeof RefusalRule>;
+
+/** The most peers that an operation lists. It waits for the others too. */
+export const AWAITED_PEERS_MAX = 32;
 
 /** The longest `detail` of a refusal. */
 export const REFUSAL_DETAIL_MAX = 1_024;
@@ -251,6 +255,12 @@ export const AppOperationRecord = Type.Object({
   ),
   /** Present if replicas have had to wait for a machine pool. */
   awaitedMachines: Type.Optional(detailOf(1_024)),
+  /** The operations of the app's peers that it waits for, until it has its turn. */
+  awaitedPeers: Type.Optional(
+    Type.Array(Type.Object({ app: AppName, operationId: OperationIdSchema }), { maxItems: AWAITED_PEERS_MAX }),
+  ),
+  /** Present once it may replace a container that is up. The app's peers then wait for it. */
+  hasTurn: Type.Optional(Type.Literal(true)),
   /** The latest auction rounds, newest last. */
   decisions: Type.Array(Decision, { maxItems: 16 }),
   /** The containers that failed, newest last. */

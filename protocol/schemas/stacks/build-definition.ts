@@ -1,10 +1,11 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { AppName, memoryLimit, Name, Timestamp } from '../foundation/common.ts';
+import { AppName, Constraint, memoryLimit, Name, Timestamp } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { RepositoryName } from '../images/image.ts';
 import { Canary, CanaryTraffic } from '../workloads/rollout.ts';
 import { SecretName } from '../workloads/secret-ref.ts';
+import { VersionSpec } from '../workloads/version.ts';
 
 export const GIT_REF_PATTERN = '^(?!-)(?!.*\\.\\.)[^\\u0000-\\u0020\\u007f~^:?\\[\\\\]+$';
 export const RELATIVE_PATH_PATTERN = '^(?!/)(?!(.*/)?\\.\\.(/|$))[^\\u0000-\\u001f]+$';
@@ -134,6 +135,23 @@ export const BuildLimits = Type.Object({
 });
 export type BuildLimits = Type.Static<typeof BuildLimits>;
 
+/** An app that will run the image of a build, with the rules that choose its hosts. */
+export const BuildTarget = Type.Object(
+  {
+    app: AppName,
+    cluster: Type.Optional(Name),
+    constraints: Type.Optional(Type.Array(Constraint, { maxItems: limits.constraints })),
+    gpus: VersionSpec.properties.gpus,
+    allowWorkers: VersionSpec.properties.allowWorkers,
+  },
+  {
+    ...strict,
+    description:
+      'The app that will run the image. The build runs on the architecture of its hosts. Default: an app of the stack that uses the repository.',
+  },
+);
+export type BuildTarget = Type.Static<typeof BuildTarget>;
+
 /** What to build and where, apart from the source. */
 export const buildSettingFields = {
   recipe: BuildRecipe,
@@ -146,6 +164,7 @@ export const buildSettingFields = {
         'It may also run on a worker. Root on such a host can read the context and the secrets, and change the image.',
     }),
   ),
+  runsOn: Type.Optional(BuildTarget),
 };
 
 /** What a stack or a build definition follows, and where its images are built. */

@@ -130,6 +130,7 @@ export const Build = Type.Object(
     ),
     cluster: Name,
     allowWorkers: buildSettingFields.allowWorkers,
+    runsOn: buildSettingFields.runsOn,
     state: BuildState,
     /** Why the build waits, or why it did not succeed. */
     ...detailFields,
@@ -141,6 +142,9 @@ export const Build = Type.Object(
         claimId: ContainerIdSchema,
         hostId: HostIdSchema,
         hostName: Type.String(),
+        arch: Type.Optional(
+          Type.String({ maxLength: 1_024, description: "The host's CPU architecture, and so the image's." }),
+        ),
         startedAt: Timestamp,
         coordinatorId: Type.Optional(
           Type.Unsafe<HostId>({

@@ -72,6 +72,7 @@ async function largeMesh(freeMiB: number) {
     pluginsOf: () => [],
     preferenceOf: () => ({ choices: [], mustStopFirst: () => false }),
     relatedAppsOf: () => [],
+    peersOf: () => [],
     whyHeldBack: () => undefined,
     movesOf: () => [],
   };

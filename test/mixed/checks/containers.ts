@@ -1,6 +1,7 @@
 import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
 import { watchReplicas } from '../intent/availability.ts';
+import { watchPeers } from '../intent/peers.ts';
 import type { Permit } from '../permits.ts';
 import type { Run } from '../run.ts';
 import { firstNameOf } from '../stack-names.ts';
@@ -45,10 +46,12 @@ export class ContainerWatch {
   #running: readonly DockerContainer[] = [];
   #lookedAtMs = 0;
   readonly #checkReplicas: ReturnType<typeof watchReplicas>;
+  readonly #checkPeers: ReturnType<typeof watchPeers>;
 
   constructor(run: Run) {
     this.#run = run;
     this.#checkReplicas = watchReplicas(run);
+    this.#checkPeers = watchPeers(run);
   }
 
   async look(): Promise<void> {
@@ -67,6 +70,7 @@ export class ContainerWatch {
     }
     const running = all.filter((container) => container.isRunning && !isJob(container));
     await this.#checkReplicas(running);
+    await this.#checkPeers(running);
     const keys = new Set(running.map(keyOf));
     const stopped = this.#running.filter((container) => !keys.has(keyOf(container)));
     for (const each of stopped) this.#run.journal.trace(`${each.host} stops ${replicaOf(each)} ${each.release}`);

@@ -10,7 +10,7 @@ const states = `accessLog actorRole alertKind breaker by cause change code crash
   overlap phase priority protocol reason replace restart result rule runState severity sharing sleep state status step strategy trigger
   type until wanted`;
 
-const names = `acceptedBy actor additionalApps address app appUid auctioneer author backup baseImage branch build buildCluster
+const names = `acceptedBy actor additionalApps address app appUid arch auctioneer author backup baseImage branch build buildCluster
   builtBy cluster commit confirmedBy container copy createdBy database databaseName databaseSecrets definition deletedBy dependsOn
   dockerName driver emptyVolumes field host hostName hosts id image instance label lanAddress missing missingVariables name
   operation parent parentStack passwordSecret platforms previewOf privileges ref reference refs releaseCommandOf
@@ -25,7 +25,7 @@ const groups = `active additionalDeploys affinity alerts apps approval attempts 
   problems push deploys hold recipe records refusals remedy reset reusedFrom reverting revision roles rollout schedule
   schedules scratch settings sidecars skipped slowest source spec spread standby stats steps targets template traffic users variables
   versionIds versions warnings writable children waiting effects evidence drill failed leftOut recovery recovery.ranges replicas
-  ha ha.base ha.primary publicPortWarning releaseCommands`;
+  awaitedPeers runsOn ha ha.base ha.primary publicPortWarning releaseCommands`;
 
 const details = `$.adopt $.allowList $.changedFiles $.command $.confinedTo $.description $.env $.from $.holders $.inheritedRules
   $.options $.partial $.path $.profiles $.routes $.shellCommand $.standbys $.target $.to $.user allow at at.file auth.secret

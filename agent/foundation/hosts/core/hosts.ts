@@ -1,5 +1,5 @@
 import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/foundation/private-cluster.ts';
-import { DETECTED_LABELS } from '../../../../protocol/foundation/worker-labels.ts';
+import { DETECTED_LABELS, GPUS_LABEL, isGpuCount } from '../../../../protocol/foundation/worker-labels.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
@@ -34,6 +34,10 @@ export function setHost(command: CommandOf<'host.set'>, view: CatalogView, { act
   if (detected !== undefined) {
     const fieldErrors = [{ pointer: `/labels/${detected}`, detail: msg('hosts.field-read-only-label') }];
     return refuse('invalid-request', msg('hosts.label-read-only', { label: detected }), fieldErrors);
+  }
+  if (!isGpuCount(command.labels?.[GPUS_LABEL] ?? '0')) {
+    const fieldErrors = [{ pointer: `/labels/${GPUS_LABEL}`, detail: msg('hosts.field-gpus') }];
+    return refuse('invalid-request', msg('hosts.label-gpus'), fieldErrors);
   }
   const merged = { ...before.labels, ...command.labels };
   const set = Object.entries(merged).filter((entry): entry is [string, string] => entry[1] !== null);

@@ -17,7 +17,7 @@ export interface WorkerFacts {
 }
 
 /** The labels that only the machine can know. A false one harms only the worker's own replicas. */
-const MACHINE_LABELS = ['arch', 'os', 'distro', 'kernel', 'cores', 'memory', 'virtual', 'engine'];
+const MACHINE_LABELS = ['arch', 'os', 'distro', 'kernel', 'cores', 'memory', 'gpus', 'virtual', 'engine'];
 
 /** What a worker can claim in vain. */
 export type FalseClaim = 'name' | 'zone' | 'labels' | 'memory' | 'containers' | 'bid';

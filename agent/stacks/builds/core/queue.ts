@@ -128,6 +128,7 @@ function enqueue(origin: Origin, settings: BuildSettings, view: CatalogView, con
     ...(settings.limits?.memoryBytes === undefined && { hasDefaultMemory: true }),
     cluster: settings.cluster ?? 'default',
     ...(settings.allowWorkers && { allowWorkers: true }),
+    ...(settings.runsOn && { runsOn: settings.runsOn }),
     state: 'queued',
     attempts: [],
     createdAt: timestamp({ nowMs }),

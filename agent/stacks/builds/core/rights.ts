@@ -14,7 +14,7 @@ const RECIPE_LENGTH_MAX = 24 * 1_024;
 
 export type BuildSettings = Pick<
   CommandOf<'build.commit'>,
-  'recipe' | 'repository' | 'limits' | 'cluster' | 'allowWorkers'
+  'recipe' | 'repository' | 'limits' | 'cluster' | 'allowWorkers' | 'runsOn'
 > &
   Pick<BuildRecord, 'secretSources'>;
 

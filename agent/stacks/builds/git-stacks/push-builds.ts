@@ -32,7 +32,7 @@ export async function startBuilds(
   const isKept = (build: Build) => isUnrecorded(build) || used.some((each) => each.build.buildId === build.id);
   await cancelBuilds(deps, stack, signal, isKept);
   const missing = choices.filter(({ images, build }) => images.length === 0 && build === undefined);
-  for (const { key, services, recipe, repository, noCache, hashes, secretSources } of missing.slice(
+  for (const { key, services, recipe, repository, runsOn, noCache, hashes, secretSources } of missing.slice(
     0,
     BUILDS_AT_ONCE,
   )) {
@@ -45,6 +45,7 @@ export async function startBuilds(
         recipe,
         repository,
         noCache,
+        ...(runsOn && { runsOn }),
         ...(secretSources && { secretSources }),
       },
       // A new steward gets the build that the old one has started.

@@ -1,17 +1,21 @@
 import { posix } from 'node:path';
 import { resolvePath } from '../../../../protocol/build-context/file-tree.ts';
+import type { Build } from '../../../../protocol/compose/map-project.ts';
 import { DEFAULT_ROOT } from '../../../../protocol/compose/memory-files.ts';
+import { buildTargetIn } from '../../../../protocol/compose/source/built-images.ts';
 import { checkBuilds, type ReadBuild } from '../../../../protocol/compose/source/check-builds.ts';
 import { readInstallFiles, readPath } from '../../../../protocol/detect/source-files.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { BuildRecipe } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import type { BuildRecipe, BuildTarget } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { buildOptionsOf } from '../../../../protocol/stacks/build-summary.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { notice } from '../../deploys/core/draft.ts';
 import { keyedHash } from '../../deploys/resolve-document.ts';
+import { architectureFor } from '../build-architecture.ts';
 import { secretSourcesOf } from '../build-secrets.ts';
 import { inputHashes } from '../input-hashes.ts';
 import { composeRecipe } from '../source/compose-recipe.ts';
@@ -36,6 +40,12 @@ export async function dockerfileOf({ tree }: Commit, recipe: BuildRecipe): Promi
   return recipe.dockerfileInline ?? (await readPath(tree, dockerfilePathOf(recipe))) ?? '';
 }
 
+/** Returns the architecture on which a push builds an app. If no host suits the app, this host's is as good a guess as any. */
+function architectureOf(deps: GitStacksDeps, { stack, settings }: Connection, target: BuildTarget | undefined): string {
+  const where = { stack, cluster: 'default', ...buildOptionsOf(settings) };
+  return architectureFor(deps, where, target) ?? deps.view.host(deps.hostId)?.labels.arch ?? '';
+}
+
 /** Lists the distinct images that a commit builds, with the hashes of their inputs. What cannot be built is an error notice. */
 export async function wantedImages(
   deps: GitStacksDeps,
@@ -50,13 +60,16 @@ export async function wantedImages(
   const edits = new Map(Object.entries(settings.dockerfiles ?? {}));
   const wanted: WantedImage[] = [];
   const notices: StackNotice[] = [];
-  const shared = Map.groupBy(builds, ({ service: _service, image: _image, ...rest }) => keyedHash(deps, rest));
+  const archOf = (build: Build) => architectureOf(deps, gitStack, buildTargetIn(loaded.document, build));
+  // Services with the same build share its image, unless they run on different architectures.
+  const shared = Map.groupBy(builds, (build) => keyedHash(deps, [{ ...build, service: '', image: '' }, archOf(build)]));
   for (const [build, ...others] of shared.values()) {
     if (build === undefined) continue;
     signal.throwIfAborted();
     const services = [build, ...others].map(({ service }) => service);
     try {
-      const declared = composeRecipe(build, DEFAULT_ROOT);
+      const runsOn = buildTargetIn(loaded.document, build);
+      const declared = composeRecipe(build, DEFAULT_ROOT, runsOn);
       const { dockerfile: _, repositoryDockerfile: __, ...common } = declared;
       const path = dockerfilePathOf(declared);
       const hasDockerfile =
@@ -65,18 +78,35 @@ export async function wantedImages(
       const full = edited === undefined ? declared : { ...common, dockerfileInline: edits.get(edited) ?? '' };
       edits.delete(edited ?? '');
       const { noCache = false } = build;
+      const arch = archOf(build);
       // In the dry run of a new stack, no team's rights would apply to the base images.
       const canReuse = !noCache && readStack(deps.records, stack) !== undefined;
-      const hashesOf = (recipe: BuildRecipe) => (canReuse ? inputHashes(deps, { stack, recipe }, commit, signal) : []);
+      const hashesOf = (recipe: BuildRecipe) =>
+        canReuse ? inputHashes(deps, { stack, recipe, arch }, commit, signal) : [];
       // A preview is built without secrets, but it may use an image that its parent has built with them.
       const recipe = pin && full.secrets ? { ...full, secrets: [] } : full;
       const hashes = [...(recipe === full ? [] : await hashesOf(full)), ...(await hashesOf(recipe))];
       const secrets = pin
         ? []
         : (build.secrets ?? []).filter((each) => (each.valueBase64 ?? each.secret) !== undefined);
-      const key = keyedHash(deps, [recipe, noCache, ...secrets.map(({ valueBase64: _value, ...origin }) => origin)]);
+      const key = keyedHash(deps, [
+        recipe,
+        noCache,
+        arch,
+        ...secrets.map(({ valueBase64: _value, ...origin }) => origin),
+      ]);
       const sources = secretSourcesOf(deps, stack, secrets);
-      wanted.push({ key, services, recipe, hashes, noCache, hasDockerfile, repository: build.image, ...sources });
+      wanted.push({
+        key,
+        services,
+        recipe,
+        hashes,
+        noCache,
+        hasDockerfile,
+        repository: build.image,
+        runsOn,
+        ...sources,
+      });
       read.push({
         build,
         dockerfile: await dockerfileOf(commit, recipe),

@@ -89,6 +89,8 @@ export interface ChangeSet {
   /** Runs in order, before any app is deployed. */
   readonly setup: readonly Command[];
   readonly apps: readonly AppChanges[];
+  /** The groups of apps that are replaced one at a time. */
+  readonly peerGroups?: readonly (readonly string[])[];
   /** The release commands to run, in order. */
   readonly releaseCommands?: readonly ReleaseCommandChanges[];
   /** The jobs of release commands that the stack no longer has. */

@@ -1,10 +1,12 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
+import { gpusOf } from '../../../../protocol/workloads/gpu-requests.ts';
 import { overlaps } from '../../../../protocol/workloads/system-paths.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import {
   followsRelations,
+  hasOwnRules,
   misplacedAmong,
   type Relations,
   relationsOf,
@@ -52,7 +54,7 @@ export function draftApps(draft: Draft, input: Input, oldPins: Pins, { pruned, b
 
   const apps = draftEach(draft, draft.before, input, pins).map((each) => withPlannedHost(each, relations, hosts));
   const declared = apps.flatMap((each) => (each.declared === each.definition ? [] : each.declared));
-  return { apps, declared, hosts, pins };
+  return { apps, declared, hosts, pins, peerGroups: relations.peerGroups };
 }
 
 /**
@@ -160,10 +162,14 @@ function pinDataPaths(draft: Draft, { document, fleet }: Input, oldPins: Pins, h
   return pins;
 }
 
-/** Tells the auction of a changed app which host its relations call for. */
+/** Tells the auction of a changed app which host its relations, or the GPUs of the other apps, call for. */
 function withPlannedHost<T extends DraftedApp>(drafted: T, relations: Relations, hosts: Hosts): T {
-  const { app, change, version, deploy } = drafted;
-  if (change === 'unchanged' || !followsRelations(relations, app.name, version.spec)) return drafted;
+  const { app, change, version, deploy, deployment } = drafted;
+  const { spec } = version;
+  // The auctions of a stack's apps run at the same time, so each would find the same GPU unused.
+  const needsOneGpuHost =
+    gpusOf(spec).gpus !== undefined && app.mode === undefined && deployment.replicas === 1 && !hasOwnRules(spec);
+  if (change === 'unchanged' || !(needsOneGpuHost || followsRelations(relations, app.name, spec))) return drafted;
   const host = hosts.get(`${app.name}@0`);
   return host ? { ...drafted, deploy: { ...deploy, plannedHostId: host.id } } : drafted;
 }

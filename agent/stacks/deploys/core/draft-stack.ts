@@ -28,7 +28,7 @@ import { type DirectoriesInput, draftDirectories } from './plan-directories.ts';
 import { currentSecret, draftObjects, draftSecrets, draftVolumes, type PluginEncryptor } from './plan-objects.ts';
 import { draftReleaseCommands, type ReleaseCommandsInput } from './plan-release-commands.ts';
 import { isFailing, reportFailing, reportFinished, reportHostPorts, reportInterruptedStarts } from './report-apps.ts';
-import { reportStops } from './report-stops.ts';
+import { reportPeerTurns, reportStops } from './report-stops.ts';
 import { reportEffects } from './review/report-effects.ts';
 import { reviewPlan } from './review/review-plan.ts';
 import { reportDiscardedWrites, writtenFilesOf } from './written-files.ts';
@@ -97,6 +97,7 @@ export function draftStack(draft: Draft, given: StackDraftInput): DraftedStack {
   const changes = changeSetOf(draft, input, parts, directories, baselines);
   reportInterruptedStarts(draft, input, apps);
   reportStops(draft, input, apps, blocking);
+  reportPeerTurns(draft, input, apps, parts.peerGroups);
   reportEffects(draft, { ...input, apps, pruned, changes });
   return {
     changes: { ...changes, plannedOn: editableStateOf(draft.before, stack, changes, input.keyedHash) },
@@ -117,7 +118,7 @@ function draftParts(draft: Draft, input: Input) {
   const objects = draftObjects(draft, stack, document, input.encryptPlugin);
   const secrets = draftSecrets(draft, stack, { ...document, secrets: wantedSecrets(draft, input) }, input.secrets);
   const orphans = draftOrphans(draft, input, before);
-  const { apps, declared, hosts, pins } = draftApps(draft, input, before.pins, orphans);
+  const { apps, declared, hosts, pins, peerGroups } = draftApps(draft, input, before.pins, orphans);
   const definitions = apps.map(({ definition }) => definition);
   const settings = apps.flatMap((each) => draftAppSettings(draft, each, drifts.get(each.app.name)));
   const volumes = draftVolumes(draft, stack, document, apps, hosts, input.fleet.hosts.length);
@@ -135,6 +136,7 @@ function draftParts(draft: Draft, input: Input) {
     apps,
     hosts,
     pins,
+    peerGroups,
     settings,
     volumes,
     routes,
@@ -182,6 +184,7 @@ function changeSetOf(
       }),
     ),
     ...parts.releaseCommands.changes,
+    ...(parts.peerGroups.length > 0 && { peerGroups: parts.peerGroups }),
     baselines,
     rollsBack: rollback ?? true,
     undoFirst: [...secrets.undo, ...directories.undo, ...settings.map(({ undo }) => undo)],

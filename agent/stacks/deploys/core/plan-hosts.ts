@@ -14,13 +14,15 @@ import type { HostView } from '../../../workloads/placement/core/filter.ts';
 import type { Draft } from './draft.ts';
 import { type Capacity, capacityOf, type DisplaceableOn, displaceableIn, type Fleet, take } from './host-capacity.ts';
 import type { DraftedApp } from './plan-apps.ts';
+import { PlannedGpus } from './planned-gpus.ts';
 import { type ReplicaGroup, replicaGroupsOf, sharedVolumesOf } from './replica-groups.ts';
 
 // Checks that all apps of a stack fit at once, so that a deploy does not fail halfway for lack of room.
 // Auctions make the real choice of hosts, except for apps with shared data.
 //
 // - The replicas that are hardest to place go first: those that only some hosts can run, and then the largest.
-// - Each goes to the host that best suits its related apps. Among equal hosts, it takes the one with the most free memory.
+// - Each goes to the host that best suits its related apps. Among equal hosts, it takes the one with the least used GPUs if it needs
+//   some, and then the one with the most free memory.
 // - One that fits nowhere may displace containers of a lower priority, or else wait for a new machine of a pool. Both are warnings.
 // - Otherwise its app is an error. An unchanged app is never reported, because the deploy does not place it.
 
@@ -53,6 +55,7 @@ export function planHosts(
   const displaceableOn = displaceableIn(draft.view, byHost, isLeaving);
   const takeNewMachine = newMachineTaker(draft, fleet, seeded);
   const warnOfDisplacing = oncePerApp(draft, (name) => msg('priorities.plan-displaces', { name }));
+  const gpus = new PlannedGpus(draft.before, byHost, isLeaving);
   const unplaced = new Set<DraftedApp>();
 
   const groups = replicaGroupsOf(draft, apps, fleet.volumesOf).sort(hardestFirst);
@@ -60,9 +63,12 @@ export function planHosts(
     const changed = group.find(({ drafted }) => drafted.change !== 'unchanged')?.drafted;
     if (changed !== undefined && unplaced.has(changed)) continue;
     const { fits, reasons, isDisplacing } = findFits([...capacities.values()], group, displaceableOn);
-    const ranked = bestFirst(fits, costsOf(group, groups.slice(index + 1), surroundings));
+    const ranked = bestFirst(fits, costsOf(group, groups.slice(index + 1), surroundings), ({ host }) =>
+      gpus.loadOf(host, group),
+    );
     for (const left of changed?.app.mode === 'global' ? ranked : ranked.slice(0, 1)) {
       capacities.set(left.host.id, left);
+      gpus.add(left.host, group);
       for (const key of keysOf(group, apps[0]?.app.stack)) chosen.set(key, left.host);
     }
 
@@ -82,7 +88,9 @@ function hardestFirst(a: ReplicaGroup, b: ReplicaGroup): number {
 const isRestricted = (group: ReplicaGroup): boolean =>
   group.some(
     ({ volumeHost, requirement }) =>
-      volumeHost !== undefined || requirement.constraints.length > 0 || requirement.volumePlugins !== undefined,
+      volumeHost !== undefined ||
+      requirement.constraints.length > 0 ||
+      (requirement.volumePlugins ?? requirement.gpus) !== undefined,
   );
 
 const memoryBytesOf = (group: ReplicaGroup): number =>
@@ -107,10 +115,14 @@ function tryHosts(capacities: readonly Capacity[], group: ReplicaGroup, displace
   return { fits, reasons };
 }
 
-function bestFirst(fits: readonly Capacity[], costOf: (left: Capacity) => number): Capacity[] {
+function bestFirst(
+  fits: readonly Capacity[],
+  costOf: (left: Capacity) => number,
+  gpuLoadOf: (left: Capacity) => number,
+): Capacity[] {
   return fits
-    .map((left) => ({ left, cost: costOf(left) }))
-    .sort((a, b) => a.cost - b.cost || b.left.freeBytes - a.left.freeBytes)
+    .map((left) => ({ left, cost: costOf(left), gpuLoad: gpuLoadOf(left) }))
+    .sort((a, b) => a.cost - b.cost || a.gpuLoad - b.gpuLoad || b.left.freeBytes - a.left.freeBytes)
     .map(({ left }) => left);
 }
 

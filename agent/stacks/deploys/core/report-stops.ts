@@ -1,6 +1,7 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import { isJob } from '../../../../protocol/workloads/run-state.ts';
+import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
 import { dataStopReason } from '../../../workloads/apps/core/rollout/data-stop-reason.ts';
 import { stopsAllReplicas } from '../../../workloads/apps/core/rollout/policy.ts';
 import type { Draft } from './draft.ts';
@@ -29,6 +30,30 @@ export function reportStops(
     reportStart(draft, drafted, containers);
     const running = containers.filter(isRunning);
     if (running.length > 0) reportStop(draft, drafted, fleet, running);
+  }
+}
+
+/** Says in which order a deploy replaces the peers of each group. The controllers of the apps keep that order. */
+export function reportPeerTurns(
+  draft: Draft,
+  { stack, fleet }: { readonly stack: string; readonly fleet: Fleet },
+  drafted: readonly DraftedApp[],
+  peerGroups: readonly (readonly string[])[],
+): void {
+  const isUp = (name: string) =>
+    fleet.containers.some((each) => each.stack === stack && each.app === name && each.ready && isReachable(each));
+  const replaced = drafted
+    .filter(({ change, deployment }) =>
+      change === 'update' ? deployment.rollout !== undefined : change !== 'unchanged',
+    )
+    .map(({ app }) => app.name);
+  for (const peers of peerGroups) {
+    const { up: apps = [], down: names = [] } = Object.groupBy(
+      peers.filter((name) => replaced.includes(name)),
+      (name) => (isUp(name) ? 'up' : 'down'),
+    );
+    if (apps.length > 0 && names.length > 0) draft.report('note', msg('stacks.peers-first', { names, apps }));
+    if (apps.length > 1) draft.report('note', msg('stacks.peers-in-turn', { apps }));
   }
 }
 

@@ -28,6 +28,7 @@ import { FailureHandler } from './failure-handler.ts';
 import { observeRoster, type RosterView } from './observe-roster.ts';
 import { OperationTimer } from './operation-timer.ts';
 import type { OperationWriter } from './operation-writer.ts';
+import { PeerGate } from './peer-gate.ts';
 import type { ReadyTimes } from './ready-times.ts';
 import type { Removals } from './removals.ts';
 import { ReplicaPlacer } from './replica-placer.ts';
@@ -56,7 +57,7 @@ export interface DeploymentDriverDeps extends StepContext, WithVolumePlacement {
   readonly catalog: Catalog;
   readonly view: Pick<
     MeshView,
-    'conditions' | 'liveHostIds' | 'intentOf' | 'memberIds' | 'nameOf' | 'abilitiesOf' | 'host'
+    'containersOf' | 'conditions' | 'liveHostIds' | 'intentOf' | 'memberIds' | 'nameOf' | 'abilitiesOf' | 'host'
   > &
     RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
@@ -77,6 +78,7 @@ export class DeploymentDriver {
   readonly #planner: StepPlanner;
   readonly #failures: FailureHandler;
   readonly #timer: OperationTimer;
+  readonly #peerGate: PeerGate;
 
   constructor(deps: DeploymentDriverDeps) {
     const versionOf = (app: App, number: number) => this.#version(app, number);
@@ -90,6 +92,7 @@ export class DeploymentDriver {
     this.#planner = new StepPlanner({ ...deps, versionOf, placer });
     this.#failures = new FailureHandler({ ...deps, versionOf, rollout, roster, placer });
     this.#timer = new OperationTimer(deps.clock, placer.machineWait);
+    this.#peerGate = new PeerGate({ ...deps, rollout });
   }
 
   /** Runs one step. Returns the containers that must leave their hosts but cannot. */
@@ -116,6 +119,7 @@ export class DeploymentDriver {
   async #drive(state: DeploymentState): Promise<Plan | undefined> {
     if (state.activeRollout !== undefined && this.#deps.view.conditions().isolated) return undefined;
     if (await this.#updateRecords(state)) return undefined;
+    if (await this.#peerGate.holds(state)) return undefined;
     const awaitingPorts = await this.#planner.findReplacementsAwaitingPorts(state);
     const plan = this.#planner.plan(state, awaitingPorts);
     if (await this.#recordStops(state, plan)) return undefined;

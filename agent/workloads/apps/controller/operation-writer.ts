@@ -6,6 +6,7 @@ import { copyDetail, fromDetail, type Message, msg, toDetail } from '../../../..
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import {
   type AppOperationRecord,
+  AWAITED_PEERS_MAX,
   type Decision,
   isAppOperation,
 } from '../../../../protocol/schemas/foundation/operation.ts';
@@ -28,6 +29,7 @@ import { settleConflict } from '../core/conflicts.ts';
 import { dropVersions } from '../core/delete-versions.ts';
 import { restoreDeployments, withDeployment } from '../core/deployments.ts';
 import { newOperation, supersede } from '../core/operations.ts';
+import type { AwaitedPeer } from '../core/rollout/peer-turns.ts';
 import { failProbation } from '../core/rollout/probation.ts';
 import { isRolling, type Rolling, rescale } from '../core/rollout/rollout.ts';
 import { type ReplicaCap, replicaCap } from '../core/team-quota.ts';
@@ -330,6 +332,18 @@ export class OperationWriter {
     const awaitedMachines = toDetail(reason, 1_024);
     if (operation.awaitedMachines?.detail !== awaitedMachines.detail)
       await this.#update(operation, (current) => ({ ...current, awaitedMachines }));
+  }
+
+  /** Records which operations of its peers an operation is waiting for. */
+  async setAwaitedPeers(operation: AppOperationRecord, peers: readonly AwaitedPeer[]): Promise<void> {
+    const awaitedPeers = peers.slice(0, AWAITED_PEERS_MAX);
+    if (canonicalJson(operation.awaitedPeers ?? []) !== canonicalJson(awaitedPeers))
+      await this.#update(operation, (current) => ({ ...current, awaitedPeers }));
+  }
+
+  /** Records that an operation may replace its app's container, so that the app's peers wait. */
+  async takeTurn(operation: AppOperationRecord): Promise<void> {
+    await this.#update(operation, ({ awaitedPeers: _over, ...current }) => ({ ...current, hasTurn: true }));
   }
 
   /** Records how many hosts an operation on a global app covers, and which ones it skips. */

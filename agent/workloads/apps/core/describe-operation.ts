@@ -54,7 +54,7 @@ export function describeOperation(
 ): Pick<AppOperation, 'title' | 'subject' | 'steps' | 'waiting' | 'paused'> {
   const steps = replicas.map((replica) => toStep(record, replica));
   const hold = rollout && holdOfRollout(`${record.stack}/${record.app}`, rollout);
-  const waiting = hold ?? waitingOfSteps(steps, record.createdAt);
+  const waiting = hold ?? waitForPeers(record) ?? waitingOfSteps(steps, record.createdAt);
   return {
     title: toDetail(titleOf(record, deploy), 512),
     subject: { type: 'app', name: record.app },
@@ -106,6 +106,12 @@ function stepStateOf(
   if (record.state === 'succeeded') return 'done';
   const isHeldUp = (phase === 'auction' || phase === 'started') && detail !== undefined;
   return isHeldUp ? 'waiting' : states[phase];
+}
+
+function waitForPeers({ state, awaitedPeers = [], createdAt }: AppOperationRecord): AppOperation['waiting'] {
+  if (state !== 'running' || awaitedPeers.length === 0) return undefined;
+  const apps = awaitedPeers.map(({ app }) => app);
+  return { ...toDetail(msg('apps.waiting-for-peers', { apps }), STEP_DETAIL_MAX), since: createdAt };
 }
 
 function holdOfRollout(app: string, { phase, paused, openedAt }: RolloutView): AppOperation['waiting'] {

@@ -36,12 +36,15 @@ export function composeOperation(
   const { steward, deployment, deployOf, nameOf = () => undefined } = context;
   const rolling =
     record.state === 'running' && deployment !== undefined && isRolling(deployment) ? deployment : undefined;
+  const nameVersion = (version: number) => {
+    const named = deployOf?.(version);
+    // Users of a stack know its deploys, and not the numbers of its apps' versions.
+    return record.stackOperationId && named === undefined ? msg('apps.version-other') : versionName(version, named);
+  };
   const { steps, done, total } =
     rolling === undefined
       ? progress(record, containers.filter(isAffectedBy(record)), nameOf)
-      : rollingProgress(rolling, containers.filter(isIn(record, rolling.cluster)), record.failures, (version) =>
-          versionName(version, deployOf?.(version)),
-        );
+      : rollingProgress(rolling, containers.filter(isIn(record, rolling.cluster)), record.failures, nameVersion);
   const rollout = rolling && viewOf(rolling);
   const deploy = record.version === undefined ? undefined : deployOf?.(record.version);
   return {

@@ -10,6 +10,7 @@ import type { HostView, MeshView } from '../../../foundation/hosts/mesh-view.ts'
 import { clusterRecords } from '../../../foundation/hosts/records.ts';
 import { affinityLimits } from '../../placement/core/affinity.ts';
 import { pluginProblem } from '../../placement/core/filter.ts';
+import { gpuShortage } from '../../placement/core/gpus.ts';
 import { platformMismatch } from '../../placement/core/platforms.ts';
 import { planRebalance, type RebalanceContainer, type RebalanceHost } from '../../placement/core/rebalance.ts';
 import { requirementOf } from '../../placement/core/requirement.ts';
@@ -109,6 +110,7 @@ function mayMove(
     !isReservedForOther(to, rules.cluster) &&
     !isUnwantedWorker(to, rules) &&
     match(to, rules.constraints).ok &&
+    gpuShortage(to, rules.gpus) === undefined &&
     platformMismatch(to, rules.platforms) === undefined;
   return isAlike && isSuitable && affinity.every(({ slots }) => slots > 0);
 }

@@ -12,11 +12,12 @@ import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
 import { match } from '../../../foundation/hosts/core/constraints.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { affinityLimits, countIn, preferredAffinityCounts } from './affinity.ts';
+import { gpuShortage, gpuUseOf } from './gpus.ts';
 import { award, expire, type Ledger, portsInUse, RESERVATION_MS, type Reservation, totals } from './ledger.ts';
 import { choosePorts, fitsSpecs, missingAddress, type PortKey, type PortRange, portKey } from './ports.ts';
 import { type ShareFacts, shareLimits } from './share-limits.ts';
 import { type Limit, slotLimits } from './slot-limits.ts';
-import type { Ask, Bid, Requirement } from './types.ts';
+import type { Ask, Bid, Offer, Requirement } from './types.ts';
 import { candidatesOf, chooseVictims, type Displaceable, limitsWithout } from './victims.ts';
 
 /** A host with less free disk space than this takes only replicas whose image it already has. */
@@ -116,6 +117,7 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
       imagePresent: facts.hasImage,
       ...preferredAffinityCounts(ledger, requirement),
       ...spreadValuesOf(requirement, facts),
+      ...gpuUseIn(ledger, request, facts),
       containers: ledger.claims.size + facts.unmanagedContainers,
       recentFailures: facts.recentFailures,
       ...(preempted && { displaced: preempted.displaced }),
@@ -133,8 +135,8 @@ export function quote(ledger: Ledger, request: Ask, current: HostFacts, ctx: Con
   for (const id of stopped) copy.claims.delete(id);
   const before = given.length === 0 ? undefined : ask(copy, { ...request, replicas: given.length }, facts, ctx);
   if (before?.ok === true) {
-    const { appUid, image, memoryReservationBytes, cpuMilli, ports } = requirement;
-    const spec = { image, memoryBytes: memoryReservationBytes, cpuMilli, ports: [...ports] };
+    const { appUid, image, memoryReservationBytes, cpuMilli, gpus, ports } = requirement;
+    const spec = { image, memoryBytes: memoryReservationBytes, cpuMilli, ports: [...ports], ...(gpus && { gpus }) };
     const assignments = given.map((containerId, replica) => ({ containerId, replica }));
     award(copy, { reservationId: before.offer.reservationId, appUid, spec, assignments }, ctx.nowMs);
   }
@@ -145,6 +147,19 @@ function stayingReplicas(ledger: Ledger, { requirement, leaving }: Ask): number 
   const leavingIds = new Set(leaving);
   const own = [...ledger.claims.values()].filter(({ appUid }) => appUid === requirement.appUid);
   return own.filter(({ containerId }) => !leavingIds.has(containerId)).length;
+}
+
+/** Counts claims only, because an auction holds reservations on all hosts that it has asked. */
+function gpuUseIn(ledger: Ledger, { requirement, leaving = [] }: Ask, { labels }: HostFacts): Pick<Offer, 'gpuUse'> {
+  if (requirement.gpus === undefined) return {};
+  const staying = [...ledger.claims.values()].filter(({ containerId }) => !leaving.includes(containerId));
+  return {
+    gpuUse: gpuUseOf(
+      labels,
+      requirement.gpus,
+      staying.map(({ gpus }) => gpus),
+    ),
+  };
 }
 
 /** Returns this host's values for the labels that the replicas are spread over. */
@@ -200,6 +215,8 @@ function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | unde
   if (isReservedForOther(facts.labels, requirement.cluster)) return never('not-in-cluster', msg('teams.host-private'));
   const matched = match(facts.labels, requirement.constraints);
   if (!matched.ok) return never('constraint', matched.detail);
+  const shortage = gpuShortage(facts.labels, requirement.gpus);
+  if (shortage !== undefined) return never('gpus', shortage);
   if (facts.hasFilledDisk)
     return never('low-disk', msg('placement.filled-disk', { app: `${requirement.stack}/${requirement.app}` }));
   const { hasImage, diskFreeBytes = PULL_FREE_BYTES_MIN } = facts;

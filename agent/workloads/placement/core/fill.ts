@@ -3,6 +3,7 @@ import { formatMessage, type Message, msg } from '../../../../protocol/messages/
 import type { Spread } from '../../../../protocol/schemas/workloads/version.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { describeDisplaced, displacementCost } from './displacement-cost.ts';
+import { gpuLoadOf } from './gpus.ts';
 import { FAILURES_TO_COME_LAST } from './recent-failures.ts';
 import type { Offer } from './types.ts';
 
@@ -54,7 +55,8 @@ const HEADROOM_STEP = 0.05;
  * Assigns each replica in turn to the best offer. The criteria, most important first:
  *
  * 1. The host does not fail this app repeatedly. Then, in a preemption, it displaces little.
- * 2. Its zone meets many `near` rules. Then its zone (or other spread label value) has few replicas of the app for its weight.
+ * 2. Its zone meets many `near` rules. Then, if the replica needs GPUs, a small share of its GPUs is in use.
+ *    Then its zone (or other spread label value) has few replicas of the app for its weight.
  * 3. It has few replicas of the app.
  * 4. It has few containers that match a preferred anti-affinity, then many that match a preferred affinity.
  * 5. It has few recent failures of the app.
@@ -136,6 +138,7 @@ function criteria(
       value: (s) => -near(s),
       describe: (s) => msg('placement.score-near', { place: labelValue('zone', s.offer.zone), count: near(s) }),
     },
+    gpuCriterion,
     ...places.map(spreadCriterion),
     { value: replicas, describe: (s) => msg('placement.score-replicas', { count: replicas(s) }) },
     { value: antiAffinity, describe: (s) => msg('placement.score-anti-affinity', { count: antiAffinity(s) }) },
@@ -153,6 +156,14 @@ function criteria(
     { value: (s) => s.random, describe: () => msg('placement.score-tie') },
   ];
 }
+
+const gpuCriterion: Criterion = {
+  value: ({ offer, assigned }) => (offer.gpuUse === undefined ? 0 : gpuLoadOf(offer.gpuUse, assigned)),
+  describe({ offer, assigned }) {
+    const { total = 0, used = 0, perReplica = 0 } = offer.gpuUse ?? {};
+    return msg('placement.score-gpus', { used: used + assigned * perReplica, total });
+  },
+};
 
 /** Prefers the label value with the fewest replicas for its weight. A value without a weight is used only if there is no other. */
 function spreadCriterion({ label, of, counts, weightOf }: Places): Criterion {

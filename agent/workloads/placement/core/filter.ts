@@ -13,6 +13,7 @@ import {
 } from '../../../../protocol/schemas/foundation/operation.ts';
 import { match } from '../../../foundation/hosts/core/constraints.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
+import { gpuShortage } from './gpus.ts';
 import { extraPlatformMismatch, platformMismatch } from './platforms.ts';
 import { cpuMessage, memoryMessage } from './slot-limits.ts';
 import type { Requirement } from './types.ts';
@@ -142,10 +143,16 @@ export function pluginProblem(
   return undefined;
 }
 
-/** Returns why a host's labels rule it out, whatever its state: it is outside the cluster, fails a constraint, or has the wrong CPU. */
+/** The parts of a requirement that a host's labels must meet. */
+type LabelRules = Pick<
+  Requirement,
+  'cluster' | 'allowWorkers' | 'constraints' | 'gpus' | 'platforms' | 'extraPlatforms'
+>;
+
+/** Returns why a host's labels rule it out, whatever its state: it is outside the cluster, fails a constraint, lacks GPUs or has the wrong CPU. */
 export function refuseAsUnsuitable(
   host: Pick<HostView, 'id' | 'name' | 'labels'>,
-  { cluster, allowWorkers, constraints, platforms, extraPlatforms = {} }: Requirement,
+  { cluster, allowWorkers, constraints, gpus, platforms, extraPlatforms = {} }: LabelRules,
   selector: HostLimits['selector'],
 ): Refusal | undefined {
   if (isReservedForOther(host.labels, cluster)) return refusal(host, 'not-in-cluster', msg('teams.host-private'));
@@ -156,6 +163,8 @@ export function refuseAsUnsuitable(
     return refusal(host, 'not-in-cluster', msg('workers.not-allowed'));
   const matched = match(host.labels, constraints);
   if (!matched.ok) return refusal(host, 'constraint', matched.detail);
+  const shortage = gpuShortage(host.labels, gpus);
+  if (shortage !== undefined) return refusal(host, 'gpus', shortage);
   const mismatch = platformMismatch(host.labels, platforms) ?? extraPlatformMismatch(host.labels, extraPlatforms);
   return mismatch && refusal(host, 'platform', mismatch);
 }

@@ -1,5 +1,6 @@
 import type { ContainerId, ReservationId } from '../../../../protocol/ids.ts';
 import type { PublishedPort } from '../../../../protocol/schemas/foundation/host.ts';
+import { gpusOf } from '../../../../protocol/workloads/gpu-requests.ts';
 import { replicaReservationOf } from '../../../../protocol/workloads/replica-resources.ts';
 import { countedBytes } from './memory-use.ts';
 import { fitsSpecs, type PortKey, portKey } from './ports.ts';
@@ -158,6 +159,7 @@ export function award(
       memoryReservationBytes,
       cpuMilli,
       entryBytes,
+      ...gpusOf(spec),
       ports: reservation.slots[index] ?? [],
     };
   });

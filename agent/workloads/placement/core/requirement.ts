@@ -1,6 +1,7 @@
 import type { Cluster } from '../../../../protocol/schemas/foundation/cluster.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Affinity, Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { gpusOf } from '../../../../protocol/workloads/gpu-requests.ts';
 import { replicaReservationOf } from '../../../../protocol/workloads/replica-resources.ts';
 import { entryBytesOf } from './entry-bytes.ts';
 import { resolvedSpec } from './resolved-spec.ts';
@@ -28,6 +29,7 @@ export function requirementOf(
     ...(version.platforms === undefined ? {} : { platforms: version.platforms }),
     ...(version.extraPlatforms === undefined ? {} : { extraPlatforms: version.extraPlatforms }),
     ...replicaReservationOf(resolvedSpec(version)),
+    ...gpusOf(spec),
     ports: spec.ports ?? [],
     entryBytes: entryBytesOf({ stack: app.stack, app: app.name, cluster: deployment.cluster }, resolvedSpec(version)),
     constraints: [...selector, ...(spec.constraints ?? [])],

@@ -4,6 +4,7 @@ import type { PublishedPort } from '../../../../protocol/schemas/foundation/host
 import type { Refusal } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Affinity, PortSpec, ResolvedSpec, Spread } from '../../../../protocol/schemas/workloads/version.ts';
 import type { Priority, Rank } from '../../../../protocol/workloads/priority.ts';
+import type { GpuUse } from './gpus.ts';
 
 /**
  * The resources and placement rules of one replica. `requirementOf` fills it. A field that hosts check must also be added to
@@ -25,6 +26,8 @@ export interface Requirement {
   readonly extraPlatforms?: Readonly<Record<string, readonly string[]>>;
   readonly memoryReservationBytes: number;
   readonly cpuMilli: number;
+  /** The container's option `gpus`. */
+  readonly gpus?: string;
   readonly ports: readonly PortSpec[];
   /** The cluster's selector and the version's constraints. A host must match all of them. */
   readonly constraints: readonly Constraint[];
@@ -90,6 +93,8 @@ export interface Offer {
   readonly memoryFreeBytes: number;
   readonly memoryAllocatableBytes: number;
   readonly imagePresent: boolean;
+  /** Present if the replica needs GPUs. */
+  readonly gpuUse?: GpuUse;
   /** The host's containers that match a preferred affinity (`companions`) or a preferred anti-affinity (`rivals`). */
   readonly companions?: number;
   readonly rivals?: number;
@@ -137,6 +142,8 @@ export interface Claim {
   readonly appUid: string;
   readonly memoryReservationBytes: number;
   readonly cpuMilli: number;
+  /** The container's option `gpus`. */
+  readonly gpus?: string | undefined;
   readonly ports: readonly PublishedPort[];
   /** The size of one replica in the host record. See `entryBytesOf`. */
   readonly entryBytes?: number | undefined;

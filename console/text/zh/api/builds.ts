@@ -23,6 +23,8 @@ export const builds: Record<keyof typeof english, string> = {
   'builds.worker-log-too-long': '工作主机发送的输出超过 256 MiB。请减少各步骤的输出。',
   'builds.worker-builds-full': '此成员已在为该团队处理 {count} 个工作主机上的构建',
   'builds.stopped': '构建已停止。',
+  'builds.no-architecture':
+    '{app} 运行在 {arch} 主机上，但集群 {cluster} 中没有此类主机接受该构建。请添加一台，或允许其中一台执行构建',
   'builds.other-first': '其他团队或用户的构建优先',
   'builds.waiting': '正在等待主机。{reasons*; }',
   'builds.no-host': '没有主机能执行此构建。请降低其内存或 CPU，或添加允许构建的主机。{reasons*; }',

@@ -16,6 +16,8 @@ export const hosts: Record<keyof typeof english, string> = {
   'hosts.not-ready-disk': '此主机无法写入其数据目录。',
   'hosts.not-ready-engine': '此主机的 Docker 引擎无响应。',
   'hosts.uncordon-while-draining': '主机“{host}”正在排空，无法解除封锁。请先取消操作 {operation}。',
+  'hosts.label-gpus': '标签“gpus”表示 GPU 的数量。请填写整数，例如 gpus=1；没有 GPU 则填 gpus=0。',
+  'hosts.field-gpus': '必须是 0 到 999 之间的整数',
   'hosts.label-read-only': '标签“{label}”由主机自身提供，无法设置。请使用其他名称。',
   'hosts.too-many-labels': '主机将有 {count} 个标签，超过上限 {max}。请删除一些标签。',
   'hosts.not-drained': '主机“{host}”尚未排空。请先排空。强制移除将丢失其容器及其卷中的全部数据。',

@@ -15,6 +15,9 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.cut-off': '其隧道无法连通任何其他主机（请运行 `shoal doctor`）',
   'placement.engine-unreachable': 'Docker 引擎无响应',
   'placement.platform': '镜像的平台是 {platforms}，而主机是 {host}',
+  'placement.gpus':
+    '需要 {needed} 个 GPU，而主机有 {count} 个。如果数量有误，请用 shoal host set HOST --label gpus=COUNT 设置',
+  'placement.score-gpus': '副本已使用 {total} 个 GPU 中的 {used} 个',
   'placement.filled-disk': '此版本在过去一小时内曾写满该主机的磁盘。请部署修复后的版本，或用 shoal restart {app} 重试',
   'placement.low-disk': 'Docker 的磁盘仅剩 {free}，而拉取镜像至少需要 {needed}',
   'placement.failed-before': '上一次在此主机上的尝试失败：{reason}',

@@ -98,6 +98,9 @@ export const stacks = {
   'stacks.volumes-kept':
     '本次部署创建并保留了卷 {volumes}。即使数据不完整，下次部署也会使用它。如需从空卷开始，请删除不再使用的卷：shoal volume rm STACK/VOLUME',
   'stacks.awaiting-job': '正在等待任务完成',
+  'stacks.peers-in-turn':
+    '{apps} 似乎组成一个集群，因此将逐个替换。每个应用都会等待上一个恢复运行，任何失败都会停止部署。',
+  'stacks.peers-first': '未在运行的对等应用先启动：{names}。随后 Shoal 再替换 {apps}。',
   'stacks.stops-first': '{name} 会先停止，在替代容器就绪前不可用，因为{reason}。',
   'stacks.replicas-stop-first': '{name} 的副本会在替代容器启动前停止，每次 {max} 个，因为{reason}。',
   'stacks.starts-stopped': '{name} 有已停止的容器。它们会被替换，新容器将会启动。',

@@ -249,6 +249,8 @@ it(
     await deploy();
     expect(variables()).toEqual(['void']);
     await mesh.run(1, { ...grant, privileges: ['gpus'] });
+    for (const { id: hostId } of mesh.hosts) await mesh.run(1, { kind: 'host.set', hostId, labels: { gpus: '1' } });
+    await mesh.advance(1_000);
     await deploy({ gpus: 'all' });
     await settledAt(mesh, 'web', 1);
     expect(variables()).toEqual([undefined]);

@@ -34,7 +34,11 @@ function hashesOf(steps: string, { files, args = {}, base = 'one', secretIds = [
     repository === 'unknown' ? undefined : { repository, digest: `sha256:${base}` as Digest };
   return git.readCommit({ url }, { ref: 'refs/heads/main', commit }, signal, async ({ tree }) => {
     const source = await selectSource(tree, { type: 'dockerfile', args });
-    return hashSource({ findImage: async () => undefined }, { ...source, commit, secretIds, resolveBase }, signal);
+    return hashSource(
+      { findImage: async () => undefined },
+      { ...source, arch: 'amd64', commit, secretIds, resolveBase },
+      signal,
+    );
   });
 }
 
@@ -112,7 +116,9 @@ it('hashes an upload by the content that it copies, not by modification times', 
     const source = await indexUpload(packContext(entries), { type: 'dockerfile' });
     assert(source);
     const none = async () => undefined;
-    return (await hashSource({ findImage: none }, { ...source, secretIds: [], resolveBase: none }, signal))[0];
+    return (
+      await hashSource({ findImage: none }, { ...source, arch: 'amd64', secretIds: [], resolveBase: none }, signal)
+    )[0];
   }
   const first = await hashOf({ web: '1', api: '1' }, 2020);
   expect(await hashOf({ web: '1', api: '2' }, 2021)).toBe(first);

@@ -2,7 +2,7 @@ import type { Digest } from '../../../../../protocol/digest.ts';
 import { fromDetail, msg } from '../../../../../protocol/messages/message.ts';
 import type { Message } from '../../../../../protocol/messages/template.ts';
 import type { Build, BuildRecord } from '../../../../../protocol/schemas/stacks/build.ts';
-import type { BuildRecipe } from '../../../../../protocol/schemas/stacks/build-definition.ts';
+import type { BuildRecipe, BuildTarget } from '../../../../../protocol/schemas/stacks/build-definition.ts';
 import type { Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import type { BuiltImage } from '../../../../../protocol/schemas/stacks/stack-source.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
@@ -21,6 +21,7 @@ export interface WantedImage extends Pick<BuildRecord, 'secretSources'> {
   readonly services: string[];
   readonly recipe: BuildRecipe;
   readonly repository: string;
+  readonly runsOn?: BuildTarget | undefined;
   /** An image with one of these input hashes is up to date. */
   readonly hashes: readonly string[];
   readonly noCache: boolean;

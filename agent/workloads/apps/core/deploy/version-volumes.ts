@@ -57,6 +57,8 @@ export interface VolumePlacement {
   preferenceOf(app: App, deployment: Deployment, version: Version): HostPreference;
   /** Lists the apps of a stack that have peers or ties. */
   relatedAppsOf(stack: string): readonly string[];
+  /** Lists the other peers of an app. */
+  peersOf(app: App): readonly string[];
   ofDrain(drain: MoveOperationRecord): DrainVolumes;
   movesOf(drain: MoveOperationRecord): SequentialRecord[];
 }
@@ -68,6 +70,7 @@ export const NO_VOLUME_PLACEMENT: VolumePlacement = {
   whyHeldBack: () => undefined,
   preferenceOf: () => ({ choices: [], mustStopFirst: () => false }),
   relatedAppsOf: () => [],
+  peersOf: () => [],
   ofDrain: () => ({ state: 'done' }),
   movesOf: () => [],
 };
