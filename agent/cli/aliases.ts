@@ -12,8 +12,11 @@ export const VERB_ALIASES: Readonly<Record<string, readonly string[]>> = {
   revoke: ['rm'],
 };
 
-/** The top-level commands that users also look for under `shoal app`. */
-const APP_VERBS = ['deploy', 'logs', 'ps', 'restart', 'rollback', 'scale'];
+/** The top-level commands that users also look for under `shoal app` and `shoal stack`. */
+const TOP_LEVEL_VERBS = new Map([
+  ['app', ['deploy', 'logs', 'ps', 'restart', 'rollback', 'scale', 'start', 'stop']],
+  ['stack', ['restart', 'start', 'stop']],
+]);
 
 /** Returns the arguments that are not flags. Global flags may stand before or between them. */
 function wordsOf(program: Command, argv: readonly string[]) {
@@ -23,13 +26,15 @@ function wordsOf(program: Command, argv: readonly string[]) {
   return tokens.filter((token) => token.kind === 'positional');
 }
 
-/** Rewrites `app deploy` to `deploy`, and `--version` to `version`. */
+/** Rewrites `app deploy` to `deploy`, `stack stop` to `stop`, and `--version` to `version`. */
 export function expandAliases(program: Command, argv: readonly string[]): readonly string[] {
   if (argv.length === 0) return ['help'];
   const words = wordsOf(program, argv);
   if (words.length === 0) return argv.map((arg) => (arg === '--version' || arg === '-V' ? 'version' : arg));
   const [first, second] = words[0]?.value === 'help' ? words.slice(1) : words;
-  return first?.value === 'app' && APP_VERBS.includes(second?.value ?? '') ? argv.toSpliced(first.index, 1) : argv;
+  return first && TOP_LEVEL_VERBS.get(first.value)?.includes(second?.value ?? '')
+    ? argv.toSpliced(first.index, 1)
+    : argv;
 }
 
 /** Returns the top-level command that a command line runs. The program needs only its global flags for that. */

@@ -120,7 +120,8 @@ function addHelp(program: Command, out: Io['out']): void {
       typed,
       visibleCommands(program).map((command) => command.name()),
     );
-    program.error(`error: unknown command '${typed}'${meant === undefined ? '' : `\n(Did you mean ${meant}?)`}`);
+    const hint = meant === undefined ? '' : `\n(Did you mean ${meant}?)`;
+    program.error(`error: unknown command '${typed}'${hint}`, { code: 'commander.unknownCommand' });
   });
 }
 

@@ -6,6 +6,7 @@ import type { Handle, Handler } from './command-module.ts';
 import { loadCommands } from './commands/index.ts';
 import { withFlagNames } from './flags/field-errors.ts';
 import { deferFlagErrors } from './flags/option.ts';
+import type { Unknown } from './guesses/suggest-command.ts';
 import type { Io } from './io.ts';
 import { separateExecCommand } from './parse/exec-args.ts';
 import { buildProgram } from './program.ts';
@@ -31,19 +32,52 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
       }
     });
   };
-  const program = await buildProgram(io, handle, argv);
+  // Commander's complaint is held back, because a suggestion replaces its hints.
+  let complaint = '';
+  const hold = (text: string) => {
+    complaint += text;
+  };
+  const program = await buildProgram({ out: io.out, err: { ...io.err, write: hold } }, handle, argv);
   try {
     await program.parseAsync(separateExecCommand(program, expandAliases(program, argv)), { from: 'user' });
     return session?.exitCode ?? exitCodes.ok;
   } catch (thrown) {
-    // Commander has already printed its help or its error.
-    if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? exitCodes.ok : exitCodes.usage;
-    const error = toCliError(thrown, session?.isTimedOut === true);
-    (session ?? new Session(io, program.opts<GlobalOptions>(), listings, run)).report(error);
+    session ??= new Session(io, program.opts<GlobalOptions>(), listings, run);
+    if (thrown instanceof CommanderError) return await reportComplaint(session, argv, thrown, complaint);
+    const error = await withGuess(session, argv, toCliError(thrown, session.isTimedOut));
+    session.report(error);
     return error.exitCode;
   } finally {
     session?.end();
   }
+}
+
+/** Looks for the command that a user of another tool has meant. Only an error loads the table. */
+async function guess(session: Session, argv: readonly string[], unknown: Unknown): Promise<string | undefined> {
+  if (session.io.confinement) return undefined;
+  return (await import('./guesses/suggest-command.ts')).suggestCommand(session, argv, unknown);
+}
+
+const UNKNOWN_BY_CODE: Readonly<Record<string, Unknown>> = {
+  'commander.unknownCommand': 'command',
+  'commander.unknownOption': 'flag',
+};
+
+/** Prints what commander has to say, and returns the exit code. */
+async function reportComplaint(session: Session, argv: readonly string[], error: CommanderError, text: string) {
+  const next =
+    error.exitCode === 0 ? undefined : await guess(session, argv, UNKNOWN_BY_CODE[error.code] ?? 'arguments');
+  const isHelp = error.code === 'commander.help';
+  session.io.err.write(next === undefined || isHelp ? text : `${text.split('\n', 1)[0]}\n`);
+  if (next !== undefined) session.io.err.write(`next: ${next}\n`);
+  return error.exitCode === 0 ? exitCodes.ok : exitCodes.usage;
+}
+
+async function withGuess(session: Session, argv: readonly string[], error: CliError): Promise<CliError> {
+  const { exitCode, message, lines, problem } = error;
+  if (exitCode !== exitCodes.usage && exitCode !== exitCodes.notFound) return error;
+  const next = await guess(session, argv, 'arguments');
+  return next === undefined ? error : new CliError(exitCode, message, { lines, next, problem, cause: error });
 }
 
 /** Returns a command's positional arguments, with variadic ones flattened. */

@@ -37,6 +37,9 @@ const inMesh =
       (await api.list(route)).map(({ name }) => name),
     );
 
+const suggestStackOrApp: Suggest = async (api, typed) =>
+  (typed.includes('/') ? undefined : await inMesh('listStacks')(api, typed)) ?? inStack('listApps')(api, typed);
+
 const suggestImage: Suggest = async (api, typed) => {
   const { repository, reference } = parseImage(shortImage(typed));
   const known = new Map((await api.list('listRepositories')).map(({ name }) => [shortImage(name), name]));
@@ -58,6 +61,8 @@ const suggestImage: Suggest = async (api, typed) => {
 const BY_ARGUMENT: Readonly<Record<string, Suggest>> = {
   'stack/app': inStack('listApps'),
   'app-or-container': inStack('listApps'),
+  'stack|stack/app': suggestStackOrApp,
+  'stack|app|container': suggestStackOrApp,
   'stack/secret': inStack('listSecrets'),
   'stack/volume': inStack('listVolumes'),
   stack: inMesh('listStacks'),

@@ -156,6 +156,7 @@ interface Schemas {
   OwnerChange: Static<typeof import('../schemas/tenancy/team-requests.ts').OwnerChange>;
   Ownership: Static<typeof import('../schemas/tenancy/team.ts').Ownership>;
   PasswordChange: Static<typeof import('../schemas/foundation/user.ts').PasswordChange>;
+  PowerRequest: Static<typeof import('../schemas/stacks/stack-power.ts').PowerRequest>;
   PreheatRequest: Static<typeof import('../schemas/images/image-requests.ts').PreheatRequest>;
   PreviewApproval: Static<typeof import('../schemas/data/preview.ts').PreviewApproval>;
   Previews: Static<typeof import('../schemas/data/preview.ts').Previews>;
@@ -279,6 +280,10 @@ export interface RouteTypes {
   };
   actOnRollout: {
     request: { params: { stack: string | number; app: string | number; action: 'continue' | 'pause' | 'resume' | 'abort' | 'traffic' }; query?: never; body?: Schemas['RolloutRequest'] };
+    response: Schemas['Operation'];
+  };
+  actOnStack: {
+    request: { params: { stack: string | number; verb: 'start' | 'stop' | 'restart' }; query?: never; body?: Schemas['PowerRequest'] };
     response: Schemas['Operation'];
   };
   addClusterHost: {
@@ -1050,7 +1055,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled' | 'superseded'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'adoption-finish' | 'adoption-undo' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-adopt' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-repair' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-adopt' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-switch' | 'volume-seed' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled' | 'superseded'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'adoption-finish' | 'adoption-undo' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-adopt' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-repair' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restart-apps' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-adopt' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'start-apps' | 'stop-apps' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-switch' | 'volume-seed' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1682,6 +1687,7 @@ export const routes = {
   acceptInvitation: { method: 'POST', path: '/v1/sessions/invitation', hasBody: true },
   actOnContainer: { method: 'POST', path: '/v1/containers/{container}/{verb}', hasBody: true, hasIdempotencyKey: true },
   actOnRollout: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
+  actOnStack: { method: 'POST', path: '/v1/stacks/{stack}/power/{verb}', hasBody: true, hasIdempotencyKey: true },
   addClusterHost: { method: 'PUT', path: '/v1/clusters/{cluster}/hosts/{host}' },
   addForgeWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/forge/webhook', hasBody: true },
   addRelease: { method: 'POST', path: '/v1/releases' },

@@ -31,6 +31,7 @@ import { buildDefinitionCommands } from './stacks/build-definition.ts';
 import { buildWebhookCommands } from './stacks/build-trigger.ts';
 import { gitStackCommands } from './stacks/git-stack.ts';
 import { stackCommands } from './stacks/stack.ts';
+import { stackPowerCommands } from './stacks/stack-power.ts';
 import { seedCommands } from './storage/seed.ts';
 import { volumeCommands } from './storage/volume.ts';
 import { quotaCommands } from './tenancy/quota.ts';
@@ -99,6 +100,7 @@ export const Command = Type.Union([
   ...buildWebhookCommands,
   ...gitStackCommands,
   ...stackCommands,
+  ...stackPowerCommands,
   ...seedCommands,
   ...volumeCommands,
   ...quotaCommands,

@@ -103,3 +103,7 @@ export async function complaintAbout(argv: readonly string[], isComplete: boolea
     return isAccepted ? undefined : error.message;
   }
 }
+
+/** Splits a command line at its spaces, except inside a word in single quotes. */
+export const wordsOf = (line: string): string[] =>
+  [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, inner]) => inner ?? word);

@@ -290,6 +290,7 @@ export class FakePlatform implements Platform {
   };
   templates: Platform['templates'] = fakeTemplates();
   stacks: Platform['stacks'] = {
+    powerCommand: (stack, verb) => ({ kind: `stack.${verb}`, stack, groups: [['web']], keptDatabases: [] }),
     list: (isInBin = false) => {
       const names = [...this.allStacks, ...this.stackRecords().map(({ item }) => item)].map(({ name }) => name);
       return [...new Set(names)]

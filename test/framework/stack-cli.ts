@@ -64,7 +64,7 @@ export async function startStackCli(hosts = 1, options: { hasPublicAddresses?: b
   }
 
   async function attempt(
-    line: string,
+    line: string | readonly string[],
     { files = {}, env, input = '', isTty = false, user = 'root', ...machine }: Machine = {},
   ) {
     const { directory = mkdtempSync(join(folder, 'machine-')) } = machine;
@@ -74,7 +74,11 @@ export async function startStackCli(hosts = 1, options: { hasPublicAddresses?: b
     }
     using _cwd = vi.spyOn(process, 'cwd').mockReturnValue(directory);
     const result = await finish(
-      shoal(address, line.split(' '), { input, isTty, env: { ...env, SHOAL_TOKEN_FILE: join(folder, user) } }),
+      shoal(address, typeof line === 'string' ? line.split(' ') : line, {
+        input,
+        isTty,
+        env: { ...env, SHOAL_TOKEN_FILE: join(folder, user) },
+      }),
     );
     return { ...result, output: result.stdout + result.stderr };
   }

@@ -11,6 +11,7 @@ const commandEntries: readonly Entry[] = [
   [['run'], async () => (await import('./inspection/run.ts')).runCommands],
   [['job'], async () => (await import('./inspection/job.ts')).jobCommands],
   [['upgrade', 'rollback', 'restart', 'rollout'], async () => (await import('./workloads/rollout.ts')).rolloutCommands],
+  [['stop', 'start'], async () => (await import('./stacks/power.ts')).powerCommands],
   [['app'], async () => (await import('./stacks/autoscale.ts')).autoscaleCommands],
   [['route'], async () => (await import('./traffic/route.ts')).routeCommands],
   [['dns'], async () => (await import('./traffic/dns.ts')).dnsCommands],

@@ -130,6 +130,9 @@ export function parseApp(text: string): AppName {
   return { stack: parseName(stack, 'stack'), app: parseAppName(app, 'app') };
 }
 
+/** The help text of an argument that is a stack or an app. */
+export const STACK_OR_APP = 'A name without a slash is a stack, even if an app has that name too';
+
 /** Parses the argument that limits a list to `STACK` or `STACK/APP`. Without one, the filter is empty. */
 export function parseAppFilter(text: string | undefined): Partial<AppName> {
   if (text === undefined) return {};

@@ -1,3 +1,4 @@
+import type { PowerRequest, PowerVerb } from '../../../protocol/schemas/stacks/stack-power.ts';
 import type { Values } from '../../../protocol/foundation/mask-text.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Stack, StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
@@ -12,6 +13,8 @@ export interface StacksApi {
   readonly stacks: {
     /** Lists either the stacks in the bin, or the others. */
     list(isInBin?: boolean): readonly Stack[];
+    /** Returns the command that starts, stops or restarts a stack's apps, with their order. @throws ShoalError not-found, conflict */
+    powerCommand(name: string, verb: PowerVerb, request: PowerRequest): CommandOf<`stack.${PowerVerb}`>;
     get(name: string): Revisioned<Stack> | undefined;
     /** Returns the ID of a stack, or the ID that it will get. */
     idOf(name: string): string;

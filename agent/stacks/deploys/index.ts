@@ -27,6 +27,8 @@ import type { DeploysModuleDeps, StacksDeps } from './deps.ts';
 import { knownValuesOf, maskOutput } from './known-values.ts';
 import { diffDeploy, diffStacks, listOverrides } from './overrides.ts';
 import { planDeploy } from './plan/plan-deploy.ts';
+import { powerCommand } from './power/power-command.ts';
+import { powerOperation } from './power/power-operation.ts';
 import { dependenciesOf, presentDeploys, presentStack } from './present.ts';
 import { findWaitingExpiries } from './problems.ts';
 import { chunkRecords, settingsRecords } from './records.ts';
@@ -60,6 +62,9 @@ export const deploysModule = {
     remove: operationKind('stack-remove'),
     bin: operationKind('stack-bin'),
     undelete: operationKind('stack-undelete'),
+    start: operationKind('start-apps'),
+    stop: operationKind('stop-apps'),
+    restart: operationKind('restart-apps'),
   },
 };
 
@@ -93,6 +98,7 @@ export function createDeploysModule(base: DeploysModuleDeps) {
       },
       source: (...args) => exportSource(deps, ...args),
       settingsCommand: (...args) => settingsCommand(deps, ...args),
+      powerCommand: (...args) => powerCommand(deps, ...args),
       knownValues: (name) => knownValuesOf(deps, name),
       present: (body, hasInternals) =>
         withDeployRefs(deps.records, hasInternals ? body : hideInternals(deps.records, body)),
@@ -130,6 +136,9 @@ export function createDeploysModule(base: DeploysModuleDeps) {
     remove: defineStackOperation(deps, 'stack-remove'),
     bin: binOperation(deps),
     undelete: undeleteOperation(deps),
+    start: powerOperation(deps, 'start'),
+    stop: powerOperation(deps, 'stop'),
+    restart: powerOperation(deps, 'restart'),
   };
   return { services: { dependenciesOfApp }, api, adds };
 }

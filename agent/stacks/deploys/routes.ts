@@ -6,6 +6,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { Stack, StackPlan, StackRequest, StackRollbackRequest } from '../../../protocol/schemas/stacks/stack.ts';
+import { PowerRequest, PowerVerb } from '../../../protocol/schemas/stacks/stack-power.ts';
 import { StackDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
 import { StackChange } from '../../../protocol/schemas/workloads/stack.ts';
 import { actorOf, run, sendItem } from '../../foundation/http/command.ts';
@@ -164,6 +165,23 @@ export const stackRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platfo
     example: { to: 2 },
     returns: StackPlan,
     handle: (request) => platform.stacks.planRollback(request.params.stack, request.body.to, contextOf(request)),
+  });
+
+  api.post(`${path}/power/:verb`, {
+    id: 'actOnStack',
+    needs: ['container.power', 'stack'],
+    summary: 'Start, stop or restart the apps of a stack',
+    description:
+      'A start follows the dependencies of the apps, and a stop reverses them. A stopped container stays stopped until it is started or replaced. ' +
+      'A restart replaces the containers of one app after another, and ends at the first failure.',
+    params: Type.Object({ ...params.properties, verb: PowerVerb }),
+    body: PowerRequest,
+    example: {},
+    returns: { 202: Operation },
+    handle(request, reply) {
+      const { stack, verb } = request.params;
+      return runOperation(platform, request, reply, platform.stacks.powerCommand(stack, verb, request.body));
+    },
   });
 
   api.delete(path, {

@@ -17,7 +17,7 @@ import type { StacksDeps } from './deps.ts';
 import { dependenciesOf } from './present.ts';
 
 /** How long a group of apps may take to become healthy before the next one starts. */
-const START_MS = 5 * 60_000;
+export const START_MS = 5 * 60_000;
 
 /**
  * Stops the apps of a stack in reverse dependency order, and waits until their containers are gone. Those on a lost host are removed

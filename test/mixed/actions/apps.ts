@@ -175,6 +175,14 @@ export const appActions: Readonly<Record<string, Action>> = {
       }
     );
   }),
+  'power-stack': sends('actOnStack', { ...apps, weight: 1 }, async (turn) => {
+    const { name: stack } = (await turn.stack()) ?? {};
+    const verb = turn.dice.pick('verb', ['start', 'stop', 'restart'] as const);
+    if (stack === undefined) return;
+    const all = [`${stack}/*`];
+    const effects = { start: { stops: all, starts: all }, stop: { stops: all }, restart: rollsOut(stack) };
+    return { command: `${verb} ${stack}`, request: { params: { stack, verb }, body: {} }, ...effects[verb] };
+  }),
   'steer-rollout': sends('actOnRollout', { ...apps, weight: 1.5 }, async (turn) => {
     const { stack = '', app, rollout } = (await rollingApp(turn)) ?? {};
     const action = turn.dice.pick('action', ['continue', 'continue', 'pause', 'resume', 'abort']);

@@ -105,6 +105,7 @@ const stackRows: Rows = {
     may: [`${stack} bin`, ...(purge || sourceOnly ? ofStack(stack) : []), ...(volumes ? [`${stack} volume *`] : [])],
   }),
   undeleteStack: ({ params: { stack } }) => ({ sets: { [`${stack} bin`]: undefined } }),
+  actOnStack: ({ params: { stack, verb } }) => (verb === 'restart' ? { may: [`${stack} app * runs version`] } : {}),
   // It changes only names, which its plan lists.
   renameStack: ({ params: { stack } }) => ({ may: [`${stack} app * route * urls`] }),
   setForkLimits: ({ params: { stack } }) => ({ may: [`${stack} setting limits`] }),

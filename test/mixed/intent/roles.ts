@@ -44,7 +44,7 @@ const forPlaces = (places: readonly string[] = []): Demand[] =>
 const OF_DEVELOPERS =
   `setSecret deleteSecret saveStackSettings rollbackStack planStackRollback setStack deleteStack undeleteStack
   renameStack planStackRename connectStack planGitStack confirmPush disconnectStack setWebhook approvePreview
-  deploy planDeployment scale rollBack restartApp actOnRollout putApp deleteApp undeploy createVersion deleteVersion
+  deploy planDeployment scale rollBack restartApp actOnStack actOnRollout putApp deleteApp undeploy createVersion deleteVersion
   putAutoscaler deleteAutoscaler startRun stopRun addRoute planRoutes deleteRoute
   putBuildDefinition deleteBuildDefinition startBuild cancelBuild rerunBuild buildUpload uploadBuildContext
   createVolume moveVolume resetVolume deleteVolume updateVolume failOverVolume deleteOldCopy switchToOldCopy convertOldCopy

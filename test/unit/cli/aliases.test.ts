@@ -6,15 +6,18 @@ import { fakeIo, shoal } from './io-fake.ts';
 
 const program = await buildProgram(fakeIo(), () => {});
 
-test('help lists every top-level command, and there are at most 50', () => {
+test('help lists every top-level command, in at most 50 lines', () => {
   const names = visibleCommands(program).map((command) => command.name());
-  expect(Object.values(TASKS).flatMap(Object.keys).sort()).toEqual(names.toSorted());
-  expect(names.length).toBeLessThanOrEqual(50);
+  const lines = Object.values(TASKS).flatMap(Object.keys);
+  expect(lines.flatMap((line) => line.split(', ')).sort()).toEqual(names.toSorted());
+  expect(lines.length).toBeLessThanOrEqual(50);
 });
 
 test.each([
   ['--context app app --json logs shop/web', '--context app --json logs shop/web'],
   ['help app deploy', 'help deploy'],
+  ['stack stop shop', 'stop shop'],
+  ['stack rollback shop', 'stack rollback shop'],
   ['app rm shop/web', 'app rm shop/web'],
   ['--json --version', '--json version'],
   ['exec shop/web rm --version', 'exec shop/web rm --version'],

@@ -23,7 +23,7 @@ const leftOut = {
     deleteOldCopy convertOldCopy switchToOldCopy adoptDatabase
     adoptProject planAdoption undoAdoption removeOldContainers importDatabase uploadDatabaseDump upgradeDatabase rotateDatabasePassword createBackup deleteBackup uploadBackup
     maintainBackupTarget restoreStack resumeRestore uploadSeed deleteSeed commitContainer uploadContainerFiles forgetImageBuckets`,
-  'It does something once': `cancelOperation retryOperation actOnContainer createVersion deleteVersion rollBack restartApp
+  'It does something once': `cancelOperation retryOperation actOnContainer actOnStack createVersion deleteVersion rollBack restartApp
     actOnRollout retryAcmeOrders drainHost cancelDrain rebalance startRun stopRun openShell createShellTicket closeShell
     renameStack rollbackStack undeleteStack startBuild cancelBuild rerunBuild uploadBuildContext buildUpload confirmPush deliverWebhook
     stopGrantUses addRelease upgradeMesh controlMeshUpgrade rebootHosts`,

@@ -64,7 +64,7 @@ test.each(['scale shop/web 3', 'scale shop/web=3'])('%s sends the count', async 
 test.each([
   ['deplyo', 'deploy', 2],
   ['app show shop/wbe', 'shop/web', 3],
-  ['restart web', 'shop/web', 2],
+  ['restart web', 'shop/web', 3],
   ['ps webb', 'shop/web', 3],
   ['node show berln', 'berlin', 3],
   ['deploy shop/web --image ngnix', 'nginx', 1],

@@ -1,10 +1,12 @@
 import type { Command } from 'commander';
 import type { ApiQuery } from '../../../../protocol/api-client.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { isAppName, isName } from '../../../../protocol/foundation/names.ts';
 import { AROUND_MS } from '../../../../protocol/inspection/access-log-text.ts';
 import { LogPosition, timestampKey } from '../../../../protocol/inspection/log-position.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { LogEntry, LogLine } from '../../../../protocol/schemas/inspection/logs.ts';
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { reconnecting } from '../../client/reconnect.ts';
@@ -45,6 +47,8 @@ const ORDERED_CHARS_MAX = 128 * 1024 ** 2;
 const ENTRY_CHARS = 256;
 
 const HELP = `
+A name without a slash is a stack, or else the apps of that name, or else a container.
+
 To read a container that may have been removed, put its app in front of its name. A line of
 'shoal route logs' has the name and the time:
   shoal logs shop/web/shop-web-1-7k2q --around 2026-01-31T12:00:07.412Z
@@ -55,11 +59,41 @@ export const logsCommands: CommandModule = { add: addLogs };
 function addLogs(program: Command, handle: Handle): void {
   const logs = program
     .command('logs')
-    .description("Show a container's logs, or the merged logs of an app's containers")
-    .argument('<app-or-container>', APP_OR_CONTAINER)
+    .description('Show the logs of a container, or the merged logs of a stack or an app')
+    .argument('<stack|app|container>', `STACK, ${APP_OR_CONTAINER}`)
     .addHelpText('after', HELP);
-  handle<LogFlags>(withLogFlags(logs), (session, flags, args) =>
-    printLogs(session, flags, [parseSource(positionals(args)[0])]),
+  handle<LogFlags>(withLogFlags(logs), (session, flags, args) => showLogs(session, flags, positionals(args)[0]));
+}
+
+/** A name without a slash is a stack, or else the apps of that name, as in `shoal ps`. Any other is a container. */
+async function showLogs(session: Session, flags: LogFlags, name: string): Promise<void> {
+  if (!isAppName(name)) return printLogs(session, flags, [parseSource(name)]);
+  const api = await session.api();
+  const { item: stack } = isName(name) ? await api.find('getStack', { params: { stack: name } }) : {};
+  if (stack !== undefined) return printStackLogs(session, flags, stack, []);
+  const apps = (await api.list('listApps')).filter((app) => app.name === name);
+  const sources = apps.map((app) => ({ app: { stack: app.stack, app: name } }));
+  return printLogs(session, flags, sources.length > 0 ? sources : [{ container: name }]);
+}
+
+/** Prints the logs of the wanted apps of a stack, or of all. */
+export async function printStackLogs(
+  session: Session,
+  flags: LogFlags,
+  { name: stack, apps }: Stack,
+  wanted: readonly string[],
+): Promise<void> {
+  const unknown = wanted.find((each) => !apps.some(({ name }) => name === each));
+  // The history also has the apps that were removed from the stack.
+  if (unknown !== undefined && !(flags.history ?? (flags.since ?? flags.until) !== undefined))
+    throw new CliError(exitCodes.notFound, `stack ${stack} has no app ${unknown}`, {
+      next: `shoal stack show ${stack}`,
+    });
+  const chosen = wanted.length === 0 ? apps.map(({ name }) => name) : [...new Set(wanted)];
+  await printLogs(
+    session,
+    flags,
+    chosen.map((app) => ({ app: { stack, app } })),
   );
 }
 

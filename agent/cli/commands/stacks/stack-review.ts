@@ -33,7 +33,7 @@ export function addStackReview(stack: Command, handle: Handle): void {
         ),
       )
       .addOption(healthyDeadlineOption()),
-    rollBack,
+    rollBackStack,
   );
   handle(
     planned('reset', "Undo overrides, which are the changes made outside a stack's source")
@@ -63,7 +63,8 @@ function show(session: Session, { dryRun }: PlanFlags, plan: StackPlan): boolean
   return !isRefused && !dryRun;
 }
 
-async function rollBack(
+/** Runs `shoal stack rollback`, and `shoal rollback` for a stack. */
+export async function rollBackStack(
   session: Session,
   flags: PlanFlags & { readonly to?: number; readonly healthyDeadline?: number },
   [name = '']: readonly string[],

@@ -4,7 +4,6 @@ import { exitCodes } from '../../../../protocol/errors.ts';
 import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { deployStatusOf } from '../../../../protocol/stacks/stack-parts.ts';
-import { CliError } from '../../cli-error.ts';
 import { fetchLastBackup } from '../../client/backups.ts';
 import type { CommandModule, Handle, Handler } from '../../command-module.ts';
 import { positionals } from '../../command-module.ts';
@@ -36,7 +35,7 @@ import { addForkCommands } from '../data/stack-forks.ts';
 import { addPreviewCommands } from '../data/stack-previews.ts';
 import { addRenameCommand } from '../data/stack-rename.ts';
 import type { LogFlags } from '../inspection/logs.ts';
-import { printLogs, withLogFlags } from '../inspection/logs.ts';
+import { printStackLogs, withLogFlags } from '../inspection/logs.ts';
 import { containerTable, noteReplicas } from '../workloads/container.ts';
 import { addGitCommands } from './stack-git.ts';
 import { addRemoveCommands, listBin } from './stack-remove.ts';
@@ -48,7 +47,9 @@ import { addTransferCommand } from './stack-transfer.ts';
 
 export const stackCommands: CommandModule = {
   add: addStack,
-  listings: [{ command: 'stack ls', collections: ['stacks'], completes: ['stack'] }],
+  listings: [
+    { command: 'stack ls', collections: ['stacks'], completes: ['stack', 'stack|stack/app', 'stack|app|container'] },
+  ],
 };
 
 const DEPLOYS_SHOWN = 5;
@@ -116,6 +117,7 @@ function addStack(program: Command, handle: Handle): void {
   const up = program.command('up').description("Deploy the current directory's Compose file as a stack");
   handle(withStackDeployFlags(withShortHelp(up, UP_HELP).argument('[stack]', DEFAULT_NAME)), deployFiles);
   const stack = program.command('stack').description('Manage stacks, which are named sets of apps');
+  stack.addHelpText('after', '\nAlso: shoal stack stop, shoal stack start and shoal stack restart.');
   const named = (name: string, description: string) => stack.command(name).description(description).argument('<stack>');
   handle(
     withStackDeployFlags(
@@ -283,18 +285,5 @@ async function listContainers(session: Session, _flags: object, args: readonly s
 }
 
 async function showLogs(session: Session, flags: LogFlags, args: readonly string[]): Promise<void> {
-  const { name: stack, apps } = await getStack(session, args);
-  const wanted = args.slice(1);
-  const unknown = wanted.find((each) => !apps.some(({ name }) => name === each));
-  // The history also has the apps that were removed from the stack.
-  if (unknown !== undefined && !(flags.history ?? (flags.since ?? flags.until) !== undefined))
-    throw new CliError(exitCodes.notFound, `stack ${stack} has no app ${unknown}`, {
-      next: `shoal stack show ${stack}`,
-    });
-  const chosen = wanted.length === 0 ? apps.map(({ name }) => name) : [...new Set(wanted)];
-  await printLogs(
-    session,
-    flags,
-    chosen.map((app) => ({ app: { stack, app } })),
-  );
+  await printStackLogs(session, flags, await getStack(session, args), args.slice(1));
 }

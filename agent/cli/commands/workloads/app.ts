@@ -26,7 +26,13 @@ import { listApps, showApp } from './app-show.ts';
 
 export const appCommands: CommandModule = {
   add: addApp,
-  listings: [{ command: 'app ls', collections: ['apps'], completes: ['stack/app', 'app-or-container'] }],
+  listings: [
+    {
+      command: 'app ls',
+      collections: ['apps'],
+      completes: ['stack/app', 'app-or-container', 'stack|stack/app', 'stack|app|container'],
+    },
+  ],
 };
 
 function addApp(program: Command, handle: Handle): void {

@@ -33,17 +33,16 @@ interface FilterFlags {
 
 const withFilterFlags = (command: Command): Command =>
   command
-    .argument(
-      '[stack/app]',
-      'Show only this app; a name without a slash selects a stack, or else the apps of that name',
-    )
+    .argument('[stack|stack/app]', 'A name without a slash is a stack, or else the apps of that name')
     .option('--stack <name>', 'Filter by stack')
     .option('--app <stack/app>', 'Filter by app')
     .option('--host <host>', 'Filter by host');
 
 export const containerCommands: CommandModule = {
   add: addContainer,
-  listings: [{ command: 'ps', collections: ['containers'], completes: ['container', 'app-or-container'] }],
+  listings: [
+    { command: 'ps', collections: ['containers'], completes: ['container', 'app-or-container', 'stack|app|container'] },
+  ],
 };
 
 function addContainer(program: Command, handle: Handle): void {

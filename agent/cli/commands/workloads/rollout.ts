@@ -6,6 +6,7 @@ import type { App, Deployment, RolloutAction } from '../../../../protocol/schema
 import type { CanaryTraffic } from '../../../../protocol/schemas/workloads/rollout.ts';
 import { CliError, usageError, withNext } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
+import { type ConfirmFlags, withConfirmFlags } from '../../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { option } from '../../flags/option.ts';
 import {
@@ -19,12 +20,21 @@ import { followDeploy, planRoutes, type RouteFlag, requestedRoutes, withRouteFla
 import { actOnSelection, hasSelector, type SelectorFlags, withSelectorFlags } from '../../flags/selector.ts';
 import { readVersionSource, type VersionSource, withSpecFlags } from '../../flags/spec.ts';
 import { formatTraffic, trafficOf, withTrafficFlags } from '../../flags/traffic.ts';
-import { type AppName, parseApp, parseReplicas, parseVersion } from '../../parse/values.ts';
+import { flagName } from '../../parse/route.ts';
+import {
+  type AppName,
+  InvalidAppError,
+  parseApp,
+  parseReplicas,
+  parseVersion,
+  STACK_OR_APP,
+} from '../../parse/values.ts';
 import { printWarnings } from '../../route-warnings.ts';
 import type { Session } from '../../session.ts';
 import { type ShortHelp, withShortHelp } from '../../short-help.ts';
 import { count } from '../../view/format.ts';
 import { fieldLines } from '../../view/table.ts';
+import { actOnStack } from '../stacks/power.ts';
 
 interface ActionFlags extends ClusterFlag, DetachFlag {
   /** The API validates the id. */
@@ -115,21 +125,22 @@ function addRollout(program: Command, handle: Handle): void {
 
   const rollback = program
     .command('rollback')
-    .description('Roll back to an earlier version')
-    .argument('[stack/app]')
+    .description('Return a stack to an earlier deploy, or an app to an earlier version')
+    .argument('[stack|stack/app]', STACK_OR_APP)
     .addOption(
       option(
         '--to <version>',
-        'Version to restore, such as 3 or v3 (default: the previously deployed one)',
+        "The stack's deploy or the app's version, such as 3 or v3 (default: the previous one)",
         parseVersion,
       ),
     );
-  handle(withSelectorFlags(withDetachFlag(withRolloutFlags(withClusterFlag(rollback)))), runRollback);
+  withConfirmFlags(withDetachFlag(withRolloutFlags(withClusterFlag(rollback))));
+  handle(withSelectorFlags(rollback), runRollback);
 
   const restart = program
     .command('restart')
-    .description("Replace an app's containers in batches, keeping its image and settings")
-    .argument('[stack/app]');
+    .description('Replace the containers of a stack or an app in batches, keeping images and settings')
+    .argument('[stack|stack/app]', STACK_OR_APP);
   handle(withSelectorFlags(withDetachFlag(withRolloutFlags(withClusterFlag(restart)))), runRestart);
 
   const rollout = program.command('rollout').description('Manage a rollout in progress');
@@ -219,11 +230,24 @@ async function startUpgrade(
   return { response, routes, routePlan };
 }
 
+/** Checks whether a command names a stack. @throws CliError if it then has a flag that is not `allowed`, which would be ignored */
+function namesStack(flags: ClusterFlag, [name]: readonly string[], allowed: readonly string[]): boolean {
+  if (name === undefined || name.includes('/')) return false;
+  const given = Object.keys(flags).filter((flag) => flag !== 'cluster' || flags.cluster !== 'default');
+  const stray = given.find((flag) => !allowed.includes(flag));
+  if (stray === undefined) return true;
+  throw new InvalidAppError(exitCodes.usage, `${flagName(stray)} cannot be used with the stack ${name}`, {
+    next: 'leave it out, or name one app as STACK/APP',
+  });
+}
+
 async function runRollback(
   session: Session,
-  flags: RolloutFlags & SelectorFlags & DetachFlag & { readonly to?: number },
+  flags: RolloutFlags & SelectorFlags & DetachFlag & ClusterFlag & ConfirmFlags & { readonly to?: number },
   args: readonly string[],
 ): Promise<void> {
+  if (namesStack(flags, args, ['to', 'healthyDeadline', 'dryRun', 'detach', 'yes', 'confirm']))
+    return (await import('../stacks/stack-review.ts')).rollBackStack(session, flags, args);
   const [text] = positionals(args);
   const body = { cluster: flags.cluster, to: flags.to, rollout: policyOf(flags) };
   const api = await session.api();
@@ -241,10 +265,11 @@ async function runRollback(
 
 async function runRestart(
   session: Session,
-  flags: RolloutFlags & SelectorFlags & DetachFlag,
+  flags: RolloutFlags & SelectorFlags & DetachFlag & ClusterFlag,
   args: readonly string[],
 ): Promise<void> {
   const [text] = positionals(args);
+  if (namesStack(flags, args, ['detach'])) return actOnStack(session, flags, 'restart', text);
   const body = { cluster: flags.cluster, rollout: policyOf(flags) };
   const api = await session.api();
   if (hasSelector(flags, args))

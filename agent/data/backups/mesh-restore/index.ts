@@ -73,6 +73,7 @@ const schedulingCommands = [
   'stack.rename',
   'stack.delete',
   'stack.undelete',
+  'stack.restart',
   'host.drain',
   'volume.move',
 ] as const;

@@ -76,7 +76,15 @@ export const restoreModule = {
     restore: operationKind('restore'),
     restoreTable: operationKind('table-restore'),
     restoreImage: commandHandler('image.restore'),
-    stackNotRestoring: commandCheck('stack.deploy', 'stack.delete', 'stack.undelete', 'stack.rename'),
+    stackNotRestoring: commandCheck(
+      'stack.deploy',
+      'stack.delete',
+      'stack.undelete',
+      'stack.rename',
+      'stack.start',
+      'stack.stop',
+      'stack.restart',
+    ),
     appNotRestoring: commandCheck('app.deploy', 'app.rollback', 'app.restart', 'app.scale', 'app.undeploy'),
   },
 };

@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
+import type { PowerVerb } from '../../../../protocol/schemas/stacks/stack-power.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, onMesh } from '../../framework/agent-scenario.ts';
 import { atEveryStep, type EveryStepScenario, type Trial } from '../../framework/every-step.ts';
@@ -118,6 +119,29 @@ atEveryStep('stack-undelete', {
     };
   }),
 });
+
+const power = (mesh: MemoryMesh, verb: PowerVerb) => mesh.host(1).platform.stacks.powerCommand('shop', verb, {});
+
+for (const [kind, verb] of [
+  ['stop-apps', 'stop'],
+  ['start-apps', 'start'],
+  ['restart-apps', 'restart'],
+] as const)
+  atEveryStep(kind, {
+    run: onStack(async (_stack, mesh) => {
+      if (verb === 'start') await deployed(mesh, 1, power(mesh, 'stop'));
+      return {
+        start: (via) => begin(mesh, via, power(mesh, verb)),
+        async check({ state }) {
+          expect(state).not.toBe('failed');
+          const running = mesh.hosts.flatMap(({ engine }) => engine.containers).filter((c) => c.state === 'running');
+          if (state === 'succeeded') expect(running.length > 0).toBe(verb !== 'stop');
+          await deployed(mesh, 1, power(mesh, 'start'));
+          await expectRunning(mesh, FIRST);
+        },
+      };
+    }),
+  });
 
 atEveryStep('stack-fork', {
   run: onStack(async (_stack, mesh) => {
