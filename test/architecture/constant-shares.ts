@@ -98,6 +98,7 @@ export const notShared = {
     logs/history-reader:POSITIONS_MAX quotas/usage-recorder:SPANS_PER_HOST_MAX
     backups/places:DETAILED_MAX backups/run-restore:PERFORMERS_MAX backups/stack-copier:RECORD_MAX_BYTES
     backups/definition:KEPT_BYTES_MAX backups/drill:DRILL_HOURS_MAX
+    deploys/power-operation:EXITS_MAX
     network/respond:ADDRESSES_MAX network/respond:TCP_RECORDS_MAX
     deploys/foreign-source:NEW_NEEDS_MAX deploys/lost-variables:LOADS_MAX backups/portable-stack:ITEMS_MAX backups/portable-stack:IMAGES_MAX
     builds/build-limiter:MISSES_MAX runtime/measure-files:SEEN_MAX teams/ceilings:CPU_SHARES_MAX

@@ -164,8 +164,8 @@ export const GUESSES: readonly Guess[] = [
   { typed: 'events', run: 'event ls -f' },
   { typed: 'audit', run: 'audit ls' },
   { typed: 'volumes list|ls', run: 'volume ls' },
-  { typed: 'whoami', run: 'context show' },
-  { typed: 'auth whoami', run: 'context show' },
+  { typed: 'whoami', run: 'context whoami' },
+  { typed: 'auth whoami', run: 'context whoami' },
   { typed: 'auth login', run: 'login URL' },
 
   // Start, stop and scale

@@ -1,7 +1,7 @@
-import type { PowerRequest, PowerVerb } from '../../../protocol/schemas/stacks/stack-power.ts';
 import type { Values } from '../../../protocol/foundation/mask-text.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Stack, StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
+import type { PowerRequest, PowerVerb } from '../../../protocol/schemas/stacks/stack-power.ts';
 import type { FieldChange, StackDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
 import type { StackExport, StackSettings } from '../../../protocol/schemas/stacks/stack-source.ts';
 import type { Revisioned } from '../../foundation/catalog/api.ts';

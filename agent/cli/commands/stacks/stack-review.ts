@@ -1,19 +1,18 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import { usageError } from '../../cli-error.ts';
 import type { Handle } from '../../command-module.ts';
-import { type ConfirmFlags, withConfirmFlags } from '../../flags/confirm.ts';
-import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
+import { withConfirmFlags } from '../../flags/confirm.ts';
+import { followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { option } from '../../flags/option.ts';
 import { healthyDeadlineOption } from '../../flags/stack.ts';
 import { parseName, wholeNumber } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
-import { confirmPlan, printPlan, printPlanAside } from '../../stack/confirm-plan.ts';
+import { confirmPlan } from '../../stack/confirm-plan.ts';
+import { type PlanFlags, rollBackStack, showPlan } from '../../stack/roll-back-stack.ts';
 import { printableLine } from '../../view/format.ts';
 import { fieldChangeLines } from '../../view/stack-review.ts';
 
-type PlanFlags = ConfirmFlags & DetachFlag & { readonly dryRun?: boolean };
 type DiffFlags = { readonly exitCode?: boolean; readonly deploy?: number };
 
 /** Adds the commands that compare stacks, and those that repeat a stored deploy. */
@@ -54,31 +53,6 @@ export function addStackReview(stack: Command, handle: Handle): void {
   );
 }
 
-/** Prints a plan, and returns whether the command goes on. */
-function show(session: Session, { dryRun }: PlanFlags, plan: StackPlan): boolean {
-  const isRefused = plan.notices.some(({ level }) => level === 'error');
-  (dryRun ? printPlan : printPlanAside)(session, plan);
-  if (isRefused) session.exitCode = exitCodes.failed;
-  if (isRefused || dryRun) session.info('nothing was deployed');
-  return !isRefused && !dryRun;
-}
-
-/** Runs `shoal stack rollback`, and `shoal rollback` for a stack. */
-export async function rollBackStack(
-  session: Session,
-  flags: PlanFlags & { readonly to?: number; readonly healthyDeadline?: number },
-  [name = '']: readonly string[],
-): Promise<void> {
-  const params = { stack: parseName(name, 'stack') };
-  const body = { to: flags.to, healthyDeadlineMs: flags.healthyDeadline };
-  const api = await session.api();
-  const plan = await api.call('planStackRollback', { params, body, isSafeToRetry: true });
-  if (!show(session, flags, plan)) return;
-  const confirmed = { to: plan.deploy, acceptedRisks: await confirmPlan(session, flags, params.stack, plan) };
-  const response = await api.send('rollbackStack', { params, body: { ...body, ...confirmed } });
-  await followOperation(session, flags, response, `stack ${params.stack} rolled back to deploy ${plan.deploy}`);
-}
-
 async function reset(
   session: Session,
   flags: PlanFlags & { readonly all?: boolean },
@@ -91,7 +65,7 @@ async function reset(
   };
   const api = await session.api();
   const plan = await api.call('planStack', { params, body, isSafeToRetry: true });
-  if (!show(session, flags, plan)) return;
+  if (!showPlan(session, flags, plan)) return;
   const acceptedRisks = await confirmPlan(session, flags, params.stack, plan);
   const response = await api.send('deployStack', { params, body: { ...body, acceptedRisks } });
   await followOperation(session, flags, response, `overrides of stack ${params.stack} reset`);

@@ -117,7 +117,7 @@ function addStack(program: Command, handle: Handle): void {
   const up = program.command('up').description("Deploy the current directory's Compose file as a stack");
   handle(withStackDeployFlags(withShortHelp(up, UP_HELP).argument('[stack]', DEFAULT_NAME)), deployFiles);
   const stack = program.command('stack').description('Manage stacks, which are named sets of apps');
-  stack.addHelpText('after', '\nAlso: shoal stack stop, shoal stack start and shoal stack restart.');
+  stack.addHelpText('after', '\nThese take a stack too: shoal stop, shoal start, shoal restart');
   const named = (name: string, description: string) => stack.command(name).description(description).argument('<stack>');
   handle(
     withStackDeployFlags(

@@ -247,7 +247,7 @@ async function runRollback(
   args: readonly string[],
 ): Promise<void> {
   if (namesStack(flags, args, ['to', 'healthyDeadline', 'dryRun', 'detach', 'yes', 'confirm']))
-    return (await import('../stacks/stack-review.ts')).rollBackStack(session, flags, args);
+    return (await import('../../stack/roll-back-stack.ts')).rollBackStack(session, flags, args);
   const [text] = positionals(args);
   const body = { cluster: flags.cluster, to: flags.to, rollout: policyOf(flags) };
   const api = await session.api();

@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
+import type { PowerVerb } from '../../../../protocol/schemas/stacks/stack-power.ts';
+import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
+import { watchContainers } from '../../../framework/linked-containers.ts';
 import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
+import { begin } from '../../framework/agent-scenario.ts';
 
-const { mesh, cli, fails, json, envOf } = await startStackCli(3, { localImages: ['postgres:18'] });
+const { mesh, cli, fails, envOf } = await startStackCli(3, { localImages: ['redis:8'] });
 const { platform } = mesh.host(1);
 
 const filesWith = (mode: string) =>
@@ -15,37 +19,50 @@ const running = (stack = 'shop') =>
     .sort();
 const ids = () => platform.containers({ stack: 'shop' }).map(({ id }) => id);
 
-interface Step {
-  readonly name: string;
-  readonly startedAt: string;
-  readonly finishedAt: string;
-}
-/** Runs a command, and returns its steps in groups of those that overlapped. */
-async function orderOf(line: string): Promise<string[]> {
-  const { steps, state }: { steps: Step[]; state: string } = await json(line);
-  expect(state).toBe('succeeded');
-  const doneBefore = ({ startedAt }: Step) => steps.filter(({ finishedAt }) => finishedAt <= startedAt).length;
-  return [...Map.groupBy(steps, doneBefore).values()].map((group) => group.map(({ name }) => name).join(', '));
+/** Runs an operation, and returns its steps in groups of those that ran at the same time. */
+async function orderOf(verb: PowerVerb): Promise<string[]> {
+  const id = await begin(mesh, 1, platform.stacks.powerCommand('shop', verb, {}));
+  const groups = new Set<string>();
+  await mesh.until('the operation has ended', () => {
+    const { steps = [], finishedAt } = platform.operation(id) ?? {};
+    const active = steps.filter(({ depth, state }) => depth === 0 && ['running', 'waiting'].includes(state));
+    const text = active.map(({ name }) => name).join(', ');
+    if (![...groups].some((group) => group.includes(text)) && text !== '') groups.add(text);
+    return finishedAt !== undefined;
+  });
+  expect(platform.operation(id)?.state).toBe('succeeded');
+  return [...groups];
 }
 
 it('stops a stack against the order of its dependencies, and starts the same containers again', async () => {
   await cli('up shop', { files: filesWith('one') });
   const before = ids();
-  expect(await orderOf('stop shop')).toEqual(['stop web', 'stop cache, stop db']);
+  expect(await orderOf('stop')).toEqual(['stop web', 'stop cache, stop db']);
   expect(running()).toEqual([]);
-  expect(await orderOf('stack start shop')).toEqual(['start cache, start db', 'start web']);
+  expect(await orderOf('start')).toEqual(['start cache, start db', 'start web']);
   expect([running(), ids()]).toEqual([['cache', 'db', 'web'], before]);
 });
 
 it('restarts the stopped apps together and first, and the others one at a time', async () => {
   const before = ids();
-  expect(await orderOf('restart shop')).toEqual(['restart cache', 'restart db', 'restart web']);
+  expect(await orderOf('restart')).toEqual(['restart cache', 'restart db', 'restart web']);
   expect(ids().filter((id) => before.includes(id))).toEqual([]);
   await cli('stop shop/db');
   await cli('stop shop/cache');
   expect(running()).toEqual(['web']);
-  expect(await orderOf('restart shop')).toEqual(['restart cache, restart db', 'restart web']);
+  expect(await orderOf('restart')).toEqual(['restart cache, restart db', 'restart web']);
   expect(running()).toEqual(['cache', 'db', 'web']);
+});
+
+it('restarts no further app after one has not come back', async () => {
+  const before = ids();
+  const id = (await cli('restart shop -d -q')).trim();
+  const childId = () => platform.operation(id)?.steps?.[0]?.operationIds?.[0];
+  await mesh.until('the first app restarts', () => childId() !== undefined);
+  await mesh.cancel(1, childId() ?? '');
+  expect((await mesh.finished(1, id)).state).not.toBe('succeeded');
+  const others = platform.containers({ stack: 'shop' }).filter(({ app }) => app !== 'cache');
+  expect(others.filter((each) => !before.includes(each.id))).toEqual([]);
 });
 
 it('rolls a stack back, and refuses a flag that it would ignore', async () => {
@@ -78,21 +95,36 @@ it('refuses those who may not, an unknown app, a second operation and a stack in
   expect(await fails('start web')).toContain('in the bin');
 });
 
+it('fails a start if an app keeps exiting', async () => {
+  await cli('deploy flaky/crash --image test:1 --health-cmd true');
+  await cli('stop flaky');
+  const id = await begin(mesh, 1, platform.stacks.powerCommand('flaky', 'start', {}));
+  await mesh.until('the start has ended', () => {
+    for (const { engine } of mesh.hosts)
+      for (const each of engine.containers)
+        if (each.labels[labelKeys.app] === 'crash' && each.state === 'running') engine.exit(each.engineId, 1);
+    return platform.operation(id)?.finishedAt !== undefined;
+  });
+  expect(platform.operation(id)?.problem?.detail).toContain('does not stay up');
+});
+
 it('leaves a database running unless it is named', async () => {
-  await cli('db create shop/pg --engine postgres');
-  expect(await cli('stop shop')).toContain('shoal stop shop/pg');
-  expect(running()).toEqual(['pg']);
-  await cli('stop shop/pg');
+  watchContainers(mesh);
+  await cli('db create shop/kv --engine redis --image redis:8');
+  expect(await cli('stop shop')).toContain('shoal stop shop/kv');
+  expect(running()).toEqual(['kv']);
+  await cli('stop shop/kv');
   expect(running()).toEqual([]);
-  await cli('start shop');
-  expect(running()).toEqual(['cache', 'db', 'pg', 'web']);
+  await cli('stack start shop');
+  expect(running()).toEqual(['cache', 'db', 'kv', 'web']);
 });
 
 it('starts the other apps if the host of one is lost, and then fails', async () => {
-  await cli('deploy far/a --image test:1 --constraint name==h3');
-  await cli('deploy far/b --image test:1 --constraint name==h1');
+  for (const host of ['h1', 'h3']) await cli(`host set ${host} --label place=${host}`);
+  await cli('deploy far/a --image test:1 --constraint place==h3');
+  await cli('deploy far/b --image test:1 --constraint place==h1');
   await cli('stop far');
-  await mesh.kill(3);
+  mesh.kill(3);
   await mesh.advance(20_000);
   expect(await fails('start far')).toContain('far/a was not started on h3');
   expect(running('far')).toEqual(['b']);
