@@ -32,4 +32,3 @@ export async function rollBackStack(
   const response = await api.send('rollbackStack', { params, body: { ...body, ...confirmed } });
   await followOperation(session, flags, response, `stack ${params.stack} rolled back to deploy ${plan.deploy}`);
 }
-

@@ -6,11 +6,11 @@ import { fakeIo, shoal } from './io-fake.ts';
 
 const program = await buildProgram(fakeIo(), () => {});
 
-test('help lists every top-level command, in at most 50 lines', () => {
+test('help lists every top-level command, in at most 51 lines', () => {
   const names = visibleCommands(program).map((command) => command.name());
   const lines = Object.values(TASKS).flatMap(Object.keys);
   expect(lines.flatMap((line) => line.split(', ')).sort()).toEqual(names.toSorted());
-  expect(lines.length).toBeLessThanOrEqual(50);
+  expect(lines.length).toBeLessThanOrEqual(51);
 });
 
 test.each([

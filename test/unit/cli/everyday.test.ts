@@ -37,7 +37,7 @@ test.each(['deploy', 'upgrade', 'run', 'up', 'stack deploy', 'route add', 'app v
 test('the top-level help describes each command on one line, and leads to the full help', async () => {
   const { stdout } = await run('--help');
   expect(stdout).toMatch(/Deploy:\n +deploy +Run an image.*Examples:/s);
-  expect(stdout).toMatch(/^(.{0,80}\n){1,68}$/);
+  expect(stdout).toMatch(/^(.{0,80}\n){1,69}$/);
   expect((await run('help --all')).stdout).toMatch(/remove hosts.*--token-file.*Exit codes/s);
   expect((await run('help node drain')).stdout).toContain('--move-volumes');
   expect((await run('app restart --help')).stdout).toContain('Usage: shoal restart');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { PowerVerb } from '../../../../protocol/schemas/stacks/stack-power.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
+import type { PowerVerb } from '../../../../protocol/schemas/stacks/stack-power.ts';
 import { watchContainers } from '../../../framework/linked-containers.ts';
 import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
 import { begin } from '../../framework/agent-scenario.ts';
