@@ -155,15 +155,18 @@ it('stops, starts and restarts the apps of the stack, and leaves its database ru
   const [web, db] = ids();
   await button('Stop').click();
   await check('stop');
-  await page.route('**/containers/*/stop', (request) => request.fulfill({ status: 200, body: 'broken' }), { times: 1 });
-  await submit('Stop');
-  await dialog().getByRole('alert').waitFor();
-  await submit('Stop');
+  const follow = async (action: string) => {
+    await submit(action);
+    await page.waitForURL(/operations\/op_/);
+    await page.getByText('succeeded', { exact: false }).first().waitFor();
+    await page.goBack();
+  };
+  await follow('Stop');
   await expect.poll(states).toEqual(['stopped', 'running']);
   await button('Start').click();
-  await submit('Start');
+  await follow('Start');
   await expect.poll(states).toEqual(['running', 'running']);
-  await dialog().waitFor({ state: 'hidden' });
+  await button('Stop').waitFor();
   await button('Start').waitFor({ state: 'hidden' });
   await button('Restart').click();
   await submit('Restart');

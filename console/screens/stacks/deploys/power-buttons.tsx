@@ -73,7 +73,11 @@ export function PowerButtons({ stack, app }: { readonly stack: string; readonly 
               permission={verb === 'restart' ? 'app.restart' : 'container.power'}
               label={t(`container.${verb}`)}
             >
-              <PowerDialog verb={verb} name={app ?? stack} isStack={app === undefined} targets={targets[verb]} />
+              {app === undefined ? (
+                <StackPowerDialog verb={verb} name={stack} targets={targets[verb]} />
+              ) : (
+                <AppPowerDialog verb={verb} name={app} targets={targets[verb]} />
+              )}
             </DialogButton>
           ),
       )}
@@ -99,17 +103,46 @@ async function act(verb: Verb, { stack, app, cluster }: Target, approver: Approv
 interface PowerDialogProps {
   readonly verb: Verb;
   readonly name: string;
-  readonly isStack: boolean;
   readonly targets: readonly Target[];
 }
 
-/** One target's failure does not stop the others. The dialog then stays open, with only the failed ones selected. */
-function PowerDialog({ verb, name, isStack, targets }: PowerDialogProps) {
-  const hasChoice = isStack || targets.length > 1;
+const dialogTextsOf = (verb: Verb, name: string) => ({
+  title: t(`container.${verb}Title`, { name }),
+  action: t(`container.${verb}`),
+  isDanger: verb === 'stop',
+});
+
+/** Starts the operation of the stack, which follows the dependencies of the chosen apps, and opens its progress. */
+function StackPowerDialog({ verb, name: stack, targets }: PowerDialogProps) {
+  const byApp = [...new Map(targets.map((target) => [target.app, target])).values()];
   // Other stacks may use a database, so it is interrupted only on request.
-  const [chosen, setChosen] = useState(() =>
-    targets.filter(({ isDatabase }) => !isDatabase || !isStack || verb === 'start'),
+  const [apps, setApps] = useState(() =>
+    byApp.flatMap(({ app, isDatabase }) => (isDatabase && verb !== 'start' ? [] : app)),
   );
+  const submit = async () => {
+    const { id } = await call('actOnStack', { params: { stack, verb }, body: { apps } });
+    goTo(linkTo(['operations', id]));
+  };
+  return (
+    <ActionDialog {...dialogTextsOf(verb, stack)} canSubmit={apps.length > 0} onSubmit={submit}>
+      <p>{text(`${verb}Hint`)}</p>
+      <div class="column-tight">
+        {byApp.map(({ app, isDatabase }) => (
+          <CheckField
+            key={app}
+            label={isDatabase ? text('database', { name: app }) : app}
+            isChecked={apps.includes(app)}
+            onCheck={(isOn) => setApps(isOn ? [...apps, app] : apps.filter((each) => each !== app))}
+          />
+        ))}
+      </div>
+    </ActionDialog>
+  );
+}
+
+/** A failure in one cluster does not stop the others. The dialog then stays open, with only the failed ones selected. */
+function AppPowerDialog({ verb, name, targets }: PowerDialogProps) {
+  const [chosen, setChosen] = useState(targets);
   const [problems, setProblems] = useState<ReadonlyMap<Target, Problem>>(new Map());
   const submit = async () => {
     const failed = new Map<Target, Problem>();
@@ -131,22 +164,16 @@ function PowerDialog({ verb, name, isStack, targets }: PowerDialogProps) {
     return failed.size > 0 ? STAY_OPEN : undefined;
   };
   return (
-    <ActionDialog
-      title={t(`container.${verb}Title`, { name })}
-      action={t(`container.${verb}`)}
-      isDanger={verb === 'stop'}
-      canSubmit={chosen.length > 0}
-      onSubmit={submit}
-    >
+    <ActionDialog {...dialogTextsOf(verb, name)} canSubmit={chosen.length > 0} onSubmit={submit}>
       <p>{text(`${verb}Hint`)}</p>
       <div class="column-tight">
         {targets.map((target) => {
           const problem = problems.get(target);
           return (
             <Fragment key={target.label}>
-              {hasChoice && (
+              {targets.length > 1 && (
                 <CheckField
-                  label={target.isDatabase ? text('database', { name: target.label }) : target.label}
+                  label={target.label}
                   isChecked={chosen.includes(target)}
                   onCheck={(isOn) => setChosen(isOn ? [...chosen, target] : chosen.filter((each) => each !== target))}
                 />
