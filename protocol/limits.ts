@@ -316,3 +316,6 @@ export const limits = {
 
 /** The largest idle timeout of a route, which means that there is none. */
 export const NO_TIMEOUT_MS = 86_400_000;
+
+/** How long the ingress holds requests for an app that wakes or is replaced. HOLD_S in ingress/nginx/hold.lua is the same. */
+export const HOLD_MS = 60_000;

@@ -124,7 +124,7 @@ export const apps = {
   'apps.stop-first-no-surge': 'no extra replicas are allowed (maxSurge 0)',
   'apps.stop-first-no-capacity': 'the replacements do not fit beside the old containers',
   'apps.stop-first-files': 'the app writes to a mounted file',
-  'apps.stop-first-volumes': 'a volume can be used by only one container at a time',
+  'apps.stop-first-volumes': 'a volume without the option multiWriter can be used by only one container at a time',
   'apps.stop-first-not-allowed':
     'Old containers must stop first ({reason}), but maxUnavailable is 0. Set it to 1 or more.',
   'apps.deploy-or-scale-instead': 'To undo it, deploy, scale or roll back the app.',

@@ -120,6 +120,9 @@ export const stacks = {
   'stacks.volumes-kept':
     'This deploy created and kept the {volumes|volume|volumes} {volumes}. The next deploy uses that data, even if it is incomplete. To start empty, remove an unused volume with: shoal volume rm STACK/VOLUME',
   'stacks.awaiting-job': 'waiting for the job to complete',
+  'stacks.requests-wait': 'HTTP requests to {name} wait up to {seconds} s for its new container.',
+  'stacks.requests-wait-for-volume':
+    'HTTP requests to {name} wait up to {seconds} s for its new container. If two of its containers can safely write at once, as to a folder of uploads, set x-shoal.multiWriter on its volumes to avoid the wait.',
   'stacks.stops-first': '{name} stops first and is down until its replacement is ready, because {reason}.',
   'stacks.replicas-stop-first':
     'The replicas of {name} stop before their replacements start, {max} at a time, because {reason}.',

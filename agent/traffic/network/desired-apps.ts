@@ -3,6 +3,7 @@ import { contains } from '../../../protocol/foundation/ipv4.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { DatabaseLinkRecord } from '../../../protocol/schemas/data/database-link.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { allowListRecords, ownerRecords, teamRecords } from '../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { AnyRecordKind } from '../../foundation/catalog/core/record-kind.ts';
@@ -10,11 +11,13 @@ import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { HostChanges } from '../../foundation/hosts/host-changes.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
 import { type Controller, type Controllers, watch } from '../../foundation/lib/controllers/controller.ts';
 import { MultiMap } from '../../foundation/lib/core/multi-map.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
 import { isOnReplacedCopy } from '../../storage/volumes/core/standby-copies.ts';
 import { copyRecords } from '../../storage/volumes/records.ts';
+import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords, stackRecords, versionRecords } from '../../workloads/apps/records.ts';
 import type { AppAddresses } from './app-addresses.ts';
 import { ClientHosts } from './core/client-hosts.ts';
@@ -27,6 +30,7 @@ import {
   networkAppSpecOf,
   networkContainerOf,
 } from './core/desired-state.ts';
+import { gapStartOf } from './core/gap.ts';
 import { byId, keyOf, NO_APP, setAppState, splitState } from './core/network-model.ts';
 import type {
   AppNetworkState,
@@ -38,10 +42,14 @@ import type {
 import { type Locality, localityOf } from './core/prefer-zone.ts';
 import { appAddressRecords, appOfKey, exceptionRecords, linkRecords, networkRecords } from './records.ts';
 
+/** How often an app in a gap is computed again, because time alone can end that. */
+const GAP_CHECK_MS = 1_000;
+
 export interface DesiredAppsDeps {
   readonly hostId: HostId;
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'recordOf' | 'appsOn'>;
+  readonly view: Pick<MeshView, 'recordOf' | 'appsOn' | 'containersOf'>;
+  readonly clock: Pick<Clock, 'nowMs'>;
   readonly hostChanges: HostChanges;
   readonly controllers: Controllers;
   readonly addresses: Pick<AppAddresses, 'winnerFor' | 'rivalsOf'>;
@@ -137,7 +145,11 @@ export class DesiredApps {
       keys: () => this.#markAllStale(),
       // Runs do not wait for anything, so this only limits how long they block the event loop.
       concurrency: 256,
-      reconcile: (key) => this.#compute(key),
+      reconcile: (key) => {
+        if (this.#isInGap(key)) this.#markStale(hostId, [key]);
+        this.#compute(key);
+        return this.#isInGap(key) ? { requeueAfterMs: GAP_CHECK_MS } : undefined;
+      },
     });
   }
 
@@ -292,11 +304,26 @@ export class DesiredApps {
     }
     const containers = found.toSorted(byId);
     const locality = this.#localityFor(key, containers);
-    const networkApp = app && spec && networkAppOf(app, spec, containers, this.hosts, locality, before.app);
+    const networkApp = app && spec && this.#withGap(app, networkAppOf(app, spec, containers, this.hosts, locality, before.app), before.app);
     this.#current.add(key);
     this.#staleHosts.delete(key);
     if (!isDeepStrictEqual(containers, before.containers) || !isDeepStrictEqual(networkApp, before.app))
       this.#store(key, { app: networkApp, containers });
+  }
+
+  #isInGap(key: string): boolean {
+    return this.apps.get(key)?.gapSinceMs !== undefined;
+  }
+
+  #withGap(app: App, computed: NetworkApp, before: NetworkApp | undefined): NetworkApp {
+    const { catalog, view, clock } = this.#deps;
+    const gapSinceMs = gapStartOf(computed, before, () => ({
+      app,
+      isStackStopped: isStackStopped(catalogViewOf(catalog), app.stack),
+      containers: view.containersOf(app.stack, app.name).filter(({ appUid }) => appUid === app.uid),
+      nowMs: clock.nowMs(),
+    }));
+    return gapSinceMs === undefined ? computed : { ...computed, gapSinceMs };
   }
 
   /** Returns undefined if the host has not reported. */

@@ -34,6 +34,9 @@ const DEFAULT_POLL_MS = 50;
 /** How long the last replica of a version still gets the requests that got 404 from another. LEAVING_S in balancer.lua is the same. */
 const LEAVING_MS = 1_000;
 
+/** How long an app's last replica may finish its HTTP requests. New ones wait meanwhile, so an endless response must not take longer. */
+const LAST_DRAIN_MS = 10_000;
+
 const NOT_STARTED = { phase: 'creating', wanted: 'running', ready: false } as const;
 
 const findIn = (applied: Applied | undefined, identity: ContainerIdentity) =>
@@ -199,15 +202,16 @@ export class LocalContainers implements ContainerNetwork {
     const container = findIn(controller.applied, identity);
     if (container === undefined) return;
     const app = controller.apps().get(keyOf(identity));
-    // Without another replica, waiting for idle pooled connections would only lengthen the outage.
     const hasOthers = app?.endpoints.some((endpoint) => endpoint.containerId !== container.id);
     if (hasOthers && app?.isDnsrr) {
       // Clients may use an answer until it expires.
       await withdrawals.withdraw({ container, drainMs: 0 });
       await new Promise<void>((resolve) => clock.after(REPLICA_TTL_S * 1_000, resolve));
     }
+    const drainMs = hasOthers ? graceMs : Math.min(graceMs, LAST_DRAIN_MS);
     // Containers in host mode share one address, so their requests cannot be counted separately.
-    const withdrawal = { container, drainMs: hasOthers && !container.isHostMode ? graceMs : 0 };
+    // Without another replica, waiting for idle pooled connections would only lengthen the outage.
+    const withdrawal = { container, drainMs: container.isHostMode ? 0 : drainMs, ignoresConnections: !hasOthers };
     await withdrawals.withdraw(withdrawal);
     const { mixedVersions, endpoints = [] } = controller.apps().get(keyOf(identity)) ?? {};
     const isLastOfVersion =

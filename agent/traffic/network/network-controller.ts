@@ -224,11 +224,11 @@ export class NetworkController implements NetworkHandle {
     return promise;
   }
 
-  /** Counts the connections and requests in flight from this host to these containers. A service that is down has none. */
-  async countInFlight(addresses: readonly string[]): Promise<number> {
+  /** Counts this host's requests in flight to `addresses`, and its connections to `connected`. A service that is down has none. */
+  async countInFlight(addresses: readonly string[], connected: readonly string[]): Promise<number> {
     const { signal } = this.#stopped;
     const counts = await Promise.allSettled([
-      this.#deps.dataplane.countConnections(addresses, signal),
+      connected.length === 0 ? 0 : this.#deps.dataplane.countConnections(connected, signal),
       ...this.#extensions.map((extension) => extension.countRequests?.(addresses, signal) ?? 0),
     ]);
     return counts.reduce((sum, count) => sum + (count.status === 'fulfilled' ? count.value : 0), 0);

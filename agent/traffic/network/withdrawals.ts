@@ -24,6 +24,8 @@ const Request = Type.Object({
   containerIds: Type.Array(ContainerIdSchema, { maxItems: limits.containersPerHost }),
   /** The addresses whose requests in flight are counted. */
   addresses: Type.Array(Ipv4, { maxItems: limits.containersPerHost }),
+  /** Those of them whose open connections count too. */
+  connected: Type.Array(Ipv4, { maxItems: limits.containersPerHost }),
 });
 type Request = Type.Static<typeof Request>;
 const Response = Type.Object({ inFlight: Type.Integer({ minimum: 0 }) });
@@ -39,6 +41,8 @@ export interface Withdrawal {
   readonly container: NetworkContainer;
   /** How long to wait for its requests in flight. 0 waits only until it gets no new ones. */
   readonly drainMs: number;
+  /** Waits only for the requests of HTTP routes, and not for connections, which may be idle. */
+  readonly ignoresConnections?: boolean;
 }
 
 interface Batch {
@@ -67,9 +71,9 @@ export class Withdrawals {
   constructor(deps: WithdrawalsDeps) {
     this.#deps = deps;
     deps.calls.serve(withdrawCall, (request, { from }) => this.#confirm(from, request), {
-      allowWorker: ({ addresses }, from) => {
+      allowWorker: ({ addresses, connected }, from) => {
         const subnet = deps.subnets.heldBy(from)?.subnet;
-        return addresses.every((address) => subnet !== undefined && contains(subnet, address));
+        return [...addresses, ...connected].every((address) => subnet !== undefined && contains(subnet, address));
       },
     });
   }
@@ -97,9 +101,11 @@ export class Withdrawals {
 
   async #waitFor(hostId: HostId, items: readonly Withdrawal[], drainMs: number): Promise<void> {
     const { calls, view, clock } = this.#deps;
+    const drained = drainMs === 0 ? [] : items;
     const request = {
       containerIds: items.map((item) => item.container.id),
-      addresses: drainMs === 0 ? [] : items.map((item) => item.container.address),
+      addresses: drained.map((item) => item.container.address),
+      connected: drained.flatMap((item) => (item.ignoresConnections ? [] : item.container.address)),
     };
     const isTrusted = hostId === calls.hostId || view.abilitiesOf(hostId).isTrusted;
     const deadlineMs = clock.monotonicMs() + (isTrusted ? drainMs : Math.min(drainMs, WORKER_DRAIN_MAX_MS));
@@ -111,7 +117,7 @@ export class Withdrawals {
     return (await this.#deps.calls.tryCall(hostId, withdrawCall, request))?.inFlight ?? 0;
   }
 
-  async #confirm(from: HostId, { containerIds, addresses }: Request): Promise<Response> {
+  async #confirm(from: HostId, { containerIds, addresses, connected }: Request): Promise<Response> {
     const { controller } = this.#deps;
     if (controller.applied === undefined) return { inFlight: 0 };
     const stopping = new Set(containerIds);
@@ -123,7 +129,7 @@ export class Withdrawals {
     );
     // A host that still routes to them has, in effect, a request in flight.
     if (applied === undefined) return { inFlight: 1 };
-    return { inFlight: addresses.length === 0 ? 0 : await controller.countInFlight(addresses) };
+    return { inFlight: addresses.length === 0 ? 0 : await controller.countInFlight(addresses, connected) };
   }
 
   #sleep(delayMs: number): Promise<void> {

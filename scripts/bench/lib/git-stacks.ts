@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { BuildWebhook } from '../../../protocol/schemas/stacks/build-trigger.ts';
 import type { GitStack } from '../../../protocol/schemas/stacks/git-stack.ts';
+import { startLoad } from '../../../test/cluster/traffic/fixtures.ts';
 import { deployed, itemsOf } from '../../../test/framework/deploys.ts';
 import { Forge } from '../../../test/framework/forge.ts';
 import { startGitea } from '../../../test/framework/gitea.ts';
@@ -97,6 +98,60 @@ export async function measurePush() {
     rollouts: spread(samples.map(({ rollouts }) => rollouts)),
   });
   return { overheadMs, samples };
+}
+
+/** Answers after 100 ms, so that every stop meets requests in flight. */
+const SLOW_PAGE = '#!/bin/sh\nsleep 0.1\necho\ncat /www/page\n';
+const WITH_VOLUME = {
+  services: {
+    web: {
+      build: '.',
+      mem_limit: '32m',
+      init: true,
+      command: ['httpd', '-f', '-h', '/www'],
+      volumes: ['uploads:/uploads'],
+      'x-shoal': { routes: ['80'], releaseCommand: 'cat /www/page >>/uploads/releases' },
+    },
+  },
+  volumes: { uploads: {} },
+};
+
+/** Counts the requests that fail during pushes of an app with a volume and a release command. Both hosts get POST requests all the time. */
+export async function measureFailedRequests(pushes = 20) {
+  await using cleanup = new AsyncDisposableStack();
+  const forge = cleanup.use(await Forge.start());
+  const cluster = cleanup.adopt(await RealCluster.up({ purpose: 'b', hosts: 2 }), (started) => started.down());
+  const host = cluster.host(1);
+  const { baseUrl } = cleanup.adopt(await exposeOnHost(cluster, host, 3_000, forge.port), (open) => open.close());
+  await waitUntilAllAlive(cluster.hosts);
+  await pushBaseImage(host, 'bench/base');
+
+  const repository = forge.repository('shop');
+  const first = repository.commit({
+    'compose.yaml': JSON.stringify(WITH_VOLUME),
+    Dockerfile: `FROM 127.0.0.1:5000/bench/base:1\nCOPY slow /www/cgi-bin/\nRUN chmod +x /www/cgi-bin/slow\nCOPY page /www/\n`,
+    slow: SLOW_PAGE,
+    page: '0',
+  });
+  await put(host, '/v1/stacks/shop/git', { url: `${baseUrl}/shop.git`, pollIntervalMs: 0, buildLimits: limits });
+  const hook = await put<BuildWebhook>(host, '/v1/stacks/shop/git/webhook', { isEnabled: true });
+  await pushEnded(host, 'shop', first);
+  const [route] = await itemsOf<{ assignedPort: number }>(host, '/v1/routes');
+  const url = `http://127.0.0.1:${route?.assignedPort}/cgi-bin/slow`;
+  const loads = await Promise.all(cluster.hosts.map((each) => startLoad(cluster, each, url)));
+  for (const load of loads) cleanup.defer(() => load.stop());
+
+  for (let push = 1; push <= pushes; push++) {
+    const commit = repository.commit({ page: `${push}` });
+    await deliverPush(host, hook);
+    await pushEnded(host, 'shop', commit);
+    await waitFor(`the page of push ${push}`, () => loads.every(({ responses }) => responses.at(-1) === `${push}`));
+  }
+  const failures = loads.flatMap((load) => load.failures);
+  const served = loads.flatMap((load) => load.responses).length;
+  const counts = { pushes, served, failed: failures.length };
+  table('requests during pushes of an app with a volume', { counts });
+  return { ...counts, reasons: [...new Set(failures)] };
 }
 
 /**

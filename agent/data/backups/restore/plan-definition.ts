@@ -155,6 +155,7 @@ export type PlannedSource = Awaited<ReturnType<typeof planSource>>;
 export function reviewOf({ review, draft }: PlannedSource) {
   const isMoot = ({ detail, codedDetail }: StackNotice) =>
     codedDetail?.code === 'stacks.stops-first' ||
+    codedDetail?.code.startsWith('stacks.requests-wait') ||
     // The restore lists these itself, together with its other needs.
     codedDetail?.code === 'needs.to-approve' ||
     review.risks.some((risk) => risk.detail === detail);

@@ -1,6 +1,8 @@
+import { HOLD_MS } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import { isJob } from '../../../../protocol/workloads/run-state.ts';
+import { liveRoutes } from '../../../traffic/ingress/core/live-routes.ts';
 import { dataStopReason } from '../../../workloads/apps/core/rollout/data-stop-reason.ts';
 import { stopsAllReplicas } from '../../../workloads/apps/core/rollout/policy.ts';
 import type { Draft } from './draft.ts';
@@ -61,8 +63,16 @@ function reportStop(draft: Draft, drafted: DraftedApp, fleet: Fleet, containers:
   if (reason === undefined) return;
   const max = Math.min(policy.maxUnavailable ?? 1, policy.batch);
   if (max === 0) draft.report('warning', msg('apps.stop-first-not-allowed', { reason }), at);
-  else if (stopsAllReplicas(policy)) draft.report('warning', outage(name, reason), at);
+  else if (stopsAllReplicas(policy)) reportGap(draft, drafted, reason);
   else draft.report('note', msg('stacks.replicas-stop-first', { name, reason, max }), at);
+}
+
+/** Reports that no replica serves during a rollout, and what that means for the app's visitors. */
+function reportGap(draft: Draft, { app, definition: { name, at } }: DraftedApp, reason: Message): void {
+  draft.report('warning', outage(name, reason), at);
+  if (!liveRoutes(draft.before, app.stack, name).some(({ protocol }) => protocol === 'http')) return;
+  const code = reason.code === 'apps.stop-first-volumes' ? 'stacks.requests-wait-for-volume' : 'stacks.requests-wait';
+  draft.report('note', msg(code, { name, seconds: HOLD_MS / 1_000 }), at);
 }
 
 /** Returns the host port or the limit per host for which `count` replacements cannot start while the old containers run. */

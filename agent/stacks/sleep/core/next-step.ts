@@ -1,3 +1,4 @@
+import { HOLD_MS } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { UnitActivity } from '../../../traffic/ingress/core/proxy-state.ts';
@@ -5,7 +6,7 @@ import type { UnitActivity } from '../../../traffic/ingress/core/proxy-state.ts'
 type Phase = NonNullable<App['sleep']>['phase'] | 'awake';
 
 /** How long requests wait for an app. After that, it is an ordinary app without ready replicas. HOLD_S in sleep.lua is the same. */
-export const WAKE_MS = 60_000;
+export const WAKE_MS = HOLD_MS;
 /** The time in which a change of the catalog or of a host record is expected to reach all proxies. */
 const SPREAD_MS = 3_000;
 const SOON_MS = 50;

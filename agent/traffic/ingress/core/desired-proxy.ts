@@ -175,6 +175,9 @@ function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute 
     backendOf(route, inRole(apps.get(appKeyOf({ stack, app: name })), role), port, input.locality);
   const { fallback, policies, accessLog = 'on' } = options;
   const sleeper = input.sleepers?.get(appKeyOf(route));
+  const team = table.teams.get(stack) ?? '';
+  const own = backend(app, route.targetPort, route.role);
+  const isInGap = own.endpoints.length === 0 && apps.get(appKeyOf(route))?.gapSinceMs !== undefined;
   return {
     id,
     ...(host === undefined ? {} : { host }),
@@ -185,14 +188,15 @@ function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute 
     ...(options.autoRedirectHttps && { autoRedirectsToHttps: true }),
     ...(policies && {
       policies: policies.map((policy) => proxyPolicyOf(policy, route, input)),
-      owner: table.teams.get(stack) ?? '',
+      owner: team,
     }),
     ...(accessLog !== 'off' && { accessLog }),
     ...(assignedPort === undefined
       ? {}
       : { listen: { ...(route.internal === true ? { address: gateway } : {}), port: assignedPort } }),
     ...(sleeper && { sleep: sleepOf(sleeper, apps) }),
-    backend: backend(app, route.targetPort, route.role),
+    ...(isInGap && { gap: { team } }),
+    backend: own,
     ...(fallback && {
       fallback:
         'app' in fallback

@@ -101,6 +101,8 @@ export interface ProxyRoute {
   readonly listen?: { readonly address?: string; readonly port: number };
   /** Makes the proxy count requests for `unit`. While `isHeld`, they wait, within the share of `team`. */
   readonly sleep?: Pick<Sleeper, 'unit' | 'team'> & { readonly isHeld: boolean };
+  /** Present while the app's last replica is replaced. Requests wait, within the share of `team`, until it is absent. */
+  readonly gap?: Pick<Sleeper, 'team'>;
   readonly backend: ProxyBackend;
   /** Serves the request when `backend` has no endpoints or all their breakers are open. Without it, open breakers are ignored then. */
   readonly fallback?: { readonly backend: ProxyBackend } | { readonly response: FixedResponse };

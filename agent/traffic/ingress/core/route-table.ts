@@ -46,7 +46,7 @@ export interface RouteTable {
   readonly holders: ReadonlyMap<string, RouteRecord>;
   /** By the id of the route that lost. */
   readonly conflicts: ReadonlyMap<string, Conflict>;
-  /** The team of each stack that a policy concerns. Stacks of the mesh admins are absent. */
+  /** The team of each stack that has a route or an authentication app. Stacks of the mesh admins are absent. */
   readonly teams: ReadonlyMap<string, string>;
 }
 
@@ -163,11 +163,12 @@ export function readRouteTable(view: CatalogView): RouteTable {
 }
 
 function teamsOf(view: CatalogView, routes: readonly RouteRecord[]): RouteTable['teams'] {
-  const stacks = routes.flatMap(({ stack, options }) =>
-    (options?.policies ?? []).flatMap(({ forwardAuth }) => [stack, forwardAuth?.stack ?? stack]),
-  );
+  const stacks = routes.flatMap(({ stack, options }) => [
+    stack,
+    ...(options?.policies ?? []).flatMap(({ forwardAuth }) => forwardAuth?.stack ?? []),
+  ]);
   return new Map(
-    stacks.flatMap((stack) => {
+    [...new Set(stacks)].flatMap((stack) => {
       const team = ownerOf(view, 'stack', stack);
       return team === undefined ? [] : [[stack, team] as const];
     }),

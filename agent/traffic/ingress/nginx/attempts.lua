@@ -11,7 +11,7 @@ local MAX_ATTEMPTS = 3
 local NGX_BUSY = -3 -- "no live upstreams": the client gets 502
 --- How long a route without a timeout waits for its last endpoint to accept a connection, as Linux does by default.
 local LONG_CONNECT_S = 127
---- An app that has just woken may be too busy to accept the requests that were held for it.
+--- An app that has just started may be too busy to accept the requests that were held for it.
 local WOKEN_CONNECT_S = 20
 
 local attempts = {}

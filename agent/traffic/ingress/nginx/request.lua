@@ -6,6 +6,7 @@ local certificates = require("certificates")
 local client = require("client")
 local counters = require("counters")
 local enforce = require("enforce")
+local hold = require("hold")
 local locations = require("locations")
 local other_version = require("other-version")
 local path_counters = require("path-counters")
@@ -88,8 +89,8 @@ local function forward(ctx, route)
     return reply.send(fallback.response.status, fallback.response.body, fallback.response.contentType)
   end
   if fallback and attempts.begin(ctx, fallback.backend) then return end
-  if ctx.held_ms then return sleep.refuse(ctx, "this app was sleeping, and has not started in time.") end
-  if route.sleep then return sleep.refuse(ctx, "this app has no healthy replica.") end
+  if ctx.held_ms then return hold.refuse(ctx, "this app has not started in time.") end
+  if route.sleep then return hold.refuse(ctx, "this app has no healthy replica.") end
   return reply.unavailable(ctx, "no-replica", "this app has no healthy replica.")
 end
 
@@ -133,7 +134,10 @@ function request.route()
   local length = route.maxBodyBytes > 0 and tonumber(rawget(headers, "content-length") or 0)
   if length and length > route.maxBodyBytes then return ngx.exit(413) end
   if target then strip_prefix(route, target, path) end
-  if route.sleep then route = sleep.admit(ctx, route) end
+  -- An authentication app may have taken its time.
+  if #covering > 0 then route = hold.current_route(ctx) end
+  if route.sleep then sleep.begin(ctx, route) end
+  if route.gap or (route.sleep and route.sleep.isHeld) then route = hold.wait(ctx, route) end
   return forward(ctx, route)
 end
 
@@ -163,7 +167,7 @@ function request.respond()
     return ngx.exit(ngx.HTTP_BAD_GATEWAY)
   end
   count(ctx, status)
-  if ctx.turns then sleep.end_turn(ctx) end
+  if ctx.turns then hold.end_turn(ctx) end
   if #ctx.policies > 0 then enforce.response(ctx) end
   if not ctx.endpoint then return end
   -- nginx itself responds with 4xx when the client's body is malformed or too large. That says nothing about the endpoint.
@@ -179,6 +183,7 @@ function request.finish()
   local ctx = ngx.ctx
   subrequest.finish(ctx)
   if not ctx.route then return end
+  if ctx.held_team or ctx.turns then hold.finish(ctx) end
   if ctx.sleep_key then sleep.finish(ctx) end
   local status = ngx.status
   if not ctx.latency_ms then count(ctx, status) end

@@ -171,6 +171,8 @@ export interface NetworkApp {
    * `leaving` has the former endpoints that are stopping, in the order in which they left.
    */
   readonly mixedVersions?: { readonly leaving: readonly AppEndpoint[] };
+  /** Present while its last endpoint is replaced (`gap.ts`): when that left, by this host's wall clock. */
+  readonly gapSinceMs?: number;
   /** Its name resolves to the addresses of its endpoints, not to `address`. */
   readonly isDnsrr?: boolean;
   /** Its replicas resolve names as they would under Docker Compose. */

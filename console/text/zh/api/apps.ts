@@ -107,7 +107,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.stop-first-no-surge': '不允许额外的副本（maxSurge 0）',
   'apps.stop-first-no-capacity': '容量不足，替代容器无法与旧容器同时运行',
   'apps.stop-first-files': '应用会写入挂载的文件',
-  'apps.stop-first-volumes': '卷同一时间只能由一个容器使用',
+  'apps.stop-first-volumes': '未设置 multiWriter 选项的卷同一时间只能由一个容器使用',
   'apps.stop-first-not-allowed': '旧容器必须先停止（{reason}），但 maxUnavailable 为 0。请将其设为 1 或更大。',
   'apps.deploy-or-scale-instead': '如需撤销，请部署、扩缩容或回滚该应用。',
   'apps.retry-version-deleted':

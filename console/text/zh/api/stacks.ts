@@ -98,6 +98,9 @@ export const stacks = {
   'stacks.volumes-kept':
     '本次部署创建并保留了卷 {volumes}。即使数据不完整，下次部署也会使用它。如需从空卷开始，请删除不再使用的卷：shoal volume rm STACK/VOLUME',
   'stacks.awaiting-job': '正在等待任务完成',
+  'stacks.requests-wait': '发往 {name} 的 HTTP 请求最多等待 {seconds} 秒，直到新容器就绪。',
+  'stacks.requests-wait-for-volume':
+    '发往 {name} 的 HTTP 请求最多等待 {seconds} 秒，直到新容器就绪。如果它的两个容器可以安全地同时写入（例如上传目录），请为其卷设置 x-shoal.multiWriter 以避免等待。',
   'stacks.stops-first': '{name} 会先停止，在替代容器就绪前不可用，因为{reason}。',
   'stacks.replicas-stop-first': '{name} 的副本会在替代容器启动前停止，每次 {max} 个，因为{reason}。',
   'stacks.starts-stopped': '{name} 有已停止的容器。它们会被替换，新容器将会启动。',

@@ -42,6 +42,16 @@ describe('a plan', () => {
   );
 
   it(
+    'says that requests wait, and names the option that avoids it',
+    scenario(async (stack) => {
+      await stack.up({ web: web('init: true') });
+      expect((await stack.plan({ web: web('command: [new]') })).notices.map(({ detail }) => detail)).toContainEqual(
+        expect.stringMatching(/requests to web wait up to 60 s.*x-shoal.multiWriter/),
+      );
+    }),
+  );
+
+  it(
     'names the apps that are deleted before their replacements start',
     scenario(async (stack) => {
       await stack.up({ web: volume, api: '' });

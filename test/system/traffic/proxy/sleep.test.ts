@@ -40,6 +40,25 @@ it('responds with 503 and Retry-After when the wait ends without an endpoint', a
   });
 });
 
+it('holds requests during a gap, also one that its authentication app admits after the old replica has left', async () => {
+  const asked: http.ServerResponse[] = [];
+  const auth = backendOf(await world.backend((_request, response) => asked.push(response)));
+  const policies = [{ path: '/private', forwardAuth: { backend: auth, path: '/', copyHeaders: [] } }];
+  const old = await world.backend((_request, response) => response.writeHead(410).end());
+  await world.apply([route('app', backendOf(old), { policies })]);
+  const admitted = world.fetch('app.test/private');
+  await waitFor('the question', () => asked.length > 0);
+  // `sleep` only makes the held requests visible to this test.
+  const sleep = { unit: 'gap', team: '', isHeld: false };
+  await world.apply([route('app', backendOf(), { policies, sleep, gap: { team: '' } })]);
+  const upload = world.fetch('app.test', { method: 'POST', body: 'x'.repeat(1_000) });
+  await waitFor('a held request', async () => (await idleMsOf('gap')) === 0);
+  asked[0]?.end();
+  await world.apply([route('app', backendOf(await world.backend()), { policies })]);
+  expect(await upload).toMatchObject({ status: 200, headers: { 'x-size': '1000' } });
+  expect((await admitted).status).toBe(200);
+});
+
 it('counts an open WebSocket, but not the health URL or a refused request', async () => {
   const server = http.createServer().on('upgrade', (_request, socket) => {
     socket.write('HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n');
