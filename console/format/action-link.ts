@@ -35,6 +35,11 @@ const hosts = page('hosts', 'nav.hosts');
 
 /** Null stands for an operation that the console does not offer. */
 const targets: Readonly<Record<ActionOperation, Target | null>> = {
+  addRoute: ({ stack = '', app = '' }) => ({
+    href: linkTo(['apps', stack, app], { tab: 'network' }),
+    label: 'link.open',
+    name: `${stack}/${app}`,
+  }),
   changeHost: hostPage,
   checkDnsZone: domains,
   createBackup: (args) => (args.stack ? data(args) : backups()),

@@ -294,7 +294,7 @@ export interface RouteTypes {
     response: Schemas['ReleaseArchive'];
   };
   addRoute: {
-    request: { params: { stack: string | number; app: string | number }; query?: never; body: Schemas['RouteRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: { closeBypasses?: boolean }; body: Schemas['RouteRequest'] };
     response: Schemas['Route'];
   };
   addSshKey: {

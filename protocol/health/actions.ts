@@ -11,6 +11,13 @@ const pathOf = (...parts: (string | undefined)[]): string => parts.filter(Boolea
 
 /** The command for each operation that can be a next step. None of them can lose data. */
 const safeCommands = {
+  // Only with `closeBypasses`.
+  addRoute: ({ stack, app, host, path = '', targetPort }) =>
+    line(
+      'route policy',
+      host === undefined ? `${stack}/${app} ${targetPort}` : `${host}${path}`.replace(/^\*.*/, "'$&'"),
+      '--close-bypasses',
+    ),
   changeHost: ({ host }) => line('host uncordon', host),
   checkDnsZone: ({ name }) => line('dns check', name),
   createBackup: ({ stack }) => line('backup create', stack),

@@ -29,7 +29,15 @@ export const policies = {
   'policies.client-hidden':
     "{app} runs in host network mode, so through the route {route} on another host it sees a private address instead of the client's; do not let it trust private addresses, or turn off host mode.",
   'policies.bypassed':
-    'The access policy of the route {route} can be bypassed: {way} reaches port {port} of {app} without it; remove that way in, or protect it too.',
+    'The access policy of the route {route} can be bypassed: {way} reaches port {port} of {app} without it; {advice}',
+  'policies.close-with': 'to close it, run {command}',
+  'policies.close-by-hand': 'remove that way in, or protect it too.',
+  'policies.nothing-to-close':
+    'The route {route} has no access rule that could be bypassed. Give it one first, such as a password.',
+  'policies.cannot-close':
+    'The route {route} has too many policies to take these rules. Remove that route, or some of its policies.',
+  'policies.name-not-served':
+    'The automatic name of {app} is not served, because the routes {first} and {second} have different access rules for its port. Give them the same rules, give this route an access rule of its own, or remove it.',
   'policies.own-address-rule':
     'The Compose file of {app} shows a rule about client addresses, which the route {route} hides, so give the route an allow list, or read X-Forwarded-For and set x-shoal.checkAccessRules to false.',
   'policies.own-proxy-rule':

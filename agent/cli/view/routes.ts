@@ -111,6 +111,11 @@ function optionFields(options: RouteOptions) {
   ] as const;
 }
 
+function inheritedLabelOf({ previewOf, isOfFork }: Route): string {
+  if (previewOf) return `policies of ${previewOf}`;
+  return isOfFork ? 'limits of the fork' : 'rules of the named routes';
+}
+
 /** Formats a route with its options, its traffic and its endpoints. */
 export function routeLines(route: Route, paint: Paint): string[] {
   const { stats, options, endpoints } = route;
@@ -126,7 +131,7 @@ export function routeLines(route: Route, paint: Paint): string[] {
     ['certificate', route.certificateWarning?.detail],
     ...route.urls.map((url) => ['url', url] as const),
     ...(options === undefined ? [] : optionFields(options)),
-    [route.previewOf ? `policies of ${route.previewOf}` : 'limits of the fork', route.inheritedRules?.join(', ')],
+    [inheritedLabelOf(route), route.inheritedRules?.join(', ')],
     ['PROXY protocol', route.protocol === 'tls' ? yesNo(route.proxyProtocol === true) : undefined],
     ['warning', route.publicPortWarning?.detail],
     ...(route.warnings ?? []).map(({ detail }) => ['warning', detail] as const),

@@ -26,6 +26,7 @@ import type { NetworkServices } from '../network/index.ts';
 import type { IngressApi } from './api.ts';
 import { ingressCommands, ingressResource } from './commands.ts';
 import { awaitedPortsOf, closedPortWarnings, isWaking, routedPortsOf } from './core/awaited-ports.ts';
+import { closePortsAround } from './core/close-bypasses.ts';
 import { servedNames } from './core/desired-proxy.ts';
 import { isDownForPortChange } from './core/is-down-for-port-change.ts';
 import { isRecentRollout, reportsOf, rolloutWarnings } from './core/proxy-reports.ts';
@@ -157,7 +158,13 @@ export function createIngressModule(base: IngressModuleDeps) {
       const [hashed = command] = await hashPasswords(command.stack, [command]);
       // The catalog stores a fast hash of the original request, against which a password could be guessed.
       const original = canonicalJson(hashed) === canonicalJson(command) ? {} : { originalRequest: hashed };
-      return runner.submit({ ...hashed, usedPorts: await queries.usedPorts([command]) }, { ...context, ...original });
+      const usedPorts = await queries.usedPorts([command]);
+      const result = await runner.submit({ ...hashed, usedPorts }, { ...context, ...original });
+      const deploys = command.closesBypasses
+        ? closePortsAround(result.body as RouteRecord, catalogViewOf(catalog))
+        : [];
+      for (const deploy of deploys) await runner.run(deploy, { actor: context.actor, signal: context.signal });
+      return result;
     },
     operationWarnings: (operation) => {
       if (!isRecentRollout(operation, base.clock.nowMs())) return [];

@@ -18,6 +18,7 @@ import { inRole } from '../network/core/network-state.ts';
 import type { Locality } from '../network/core/prefer-zone.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
 import type { IngressReader } from './api.ts';
+import { describeUnserved, type NameRules, withNameRules } from './core/automatic-names.ts';
 import { awaitedPortsField, portsToAwait } from './core/awaited-ports.ts';
 import { findBypasses, trustWarnings } from './core/bypasses.ts';
 import { routedEndpoints } from './core/desired-proxy.ts';
@@ -25,7 +26,16 @@ import { withInherited } from './core/inherited-policies.ts';
 import { liveRoutes } from './core/live-routes.ts';
 import { reportsOf, routeFindings } from './core/proxy-reports.ts';
 import { planRoutes } from './core/route-decisions.ts';
-import { appKeyOf, describeConflict, inheritedBy, isIngressHost, nameOf, type RouteTable } from './core/route-table.ts';
+import {
+  appKeyOf,
+  atOwnAddress,
+  describeConflict,
+  inheritedBy,
+  isIngressHost,
+  nameOf,
+  nameRulesAmong,
+  type RouteTable,
+} from './core/route-table.ts';
 import { publicPortWarningOf, urlsOf } from './core/route-urls.ts';
 import { sumRates, worstBreaker } from './core/traffic.ts';
 import type { HostQueries } from './host-queries.ts';
@@ -66,6 +76,23 @@ function shownOptions(options: RouteOptions): RouteOptions {
   return { ...options, ...(policies && { policies }) };
 }
 
+/** Leaves out an automatic name that is not served. The route may still be the default one. */
+function servedPartOf(route: RouteRecord, rules: NameRules | undefined): RouteRecord {
+  const { subdomain: _, assignedPort: __, ...rest } = route;
+  return rules?.differing ? rest : route;
+}
+
+function stateOf(
+  route: RouteRecord,
+  holdsAddress: boolean,
+  rules: NameRules | undefined,
+): Pick<Route, 'state' | 'detail'> {
+  if (!holdsAddress) return { state: 'conflict' };
+  const [why] = describeUnserved(route, rules);
+  if (why === undefined) return { state: 'active' };
+  return { state: route.default ? 'active' : 'conflict', ...toDetail(why, 1_024) };
+}
+
 /** Creates the API's view of the routes from the catalog, the apps and the reports of the hosts. */
 export function createIngressReader({
   commandTable,
@@ -98,8 +125,13 @@ export function createIngressReader({
 
   /** `pending` are routes that the table may not have yet. */
   function describer(pending: readonly RouteRecord[] = []): (record: RouteRecord) => Route {
-    const { settings, conflicts, served, holders } = table();
-    const routes = [...served.filter(({ id }) => !pending.some((each) => each.id === id)), ...pending];
+    const { settings, conflicts, all, served, holders } = table();
+    const withPending = (known: readonly RouteRecord[]) => [
+      ...known.filter(({ id }) => !pending.some((each) => each.id === id)),
+      ...pending,
+    ];
+    const routes = withPending(served);
+    const nameRules = pending.length === 0 ? table().nameRules : nameRulesAmong(withPending(all));
     const bypasses = [...Map.groupBy(routes, ({ stack }) => stack).values()].flatMap((each) =>
       findBypasses(each, catalog),
     );
@@ -121,8 +153,9 @@ export function createIngressReader({
       const problem = findings.problemOf(record);
       const endpointWarning = findings.skippedEndpointOf(record);
       const inherited = inheritedBy(catalog, record);
-      const effective = withInherited(record, inherited);
-      const urls = isServed ? urlsOf(effective, settings, hosts, hasTrustedCertificate) : [];
+      const ofName = nameRules?.get(record.id);
+      const effective = withNameRules(withInherited(record, inherited), ofName);
+      const urls = isServed ? urlsOf(servedPartOf(effective, ofName), settings, hosts, hasTrustedCertificate) : [];
       const publicPortWarning = publicPortWarningOf(effective, settings, hasTrustedCertificate);
       const isPlainOnly = record.protocol === 'http' && holders.has(`tls/${record.host}`);
       const name = record.protocol === 'http' && isServed && !isPlainOnly ? nameOf(record, settings.domain) : undefined;
@@ -130,20 +163,22 @@ export function createIngressReader({
       // Visitors of a public HTTP port never see a certificate, so the route needs no warning about it.
       const isUnneeded = settings.publicHttpPort !== undefined && ofCertificate?.kind === 'not-ordered';
       const certificateWarning = isUnneeded ? undefined : ofCertificate;
-      const inheritedRules = [...new Set(inherited.flatMap(ruleNamesOf))];
+      const inheritedRules = [...new Set([...inherited, ...(ofName?.policies ?? [])].flatMap(ruleNamesOf))];
       const revision = revisionOf?.(record);
       return {
         ...fields,
         ...(revision && { revision }),
         ...(inheritedRules.length > 0 && { inheritedRules }),
         ...(record.options && { options: shownOptions(record.options) }),
-        ...(warnings.length > 0 && { warnings: warnings.map(({ message }) => toDetail(message, 1_024)) }),
+        ...(warnings.length > 0 && {
+          warnings: warnings.map(({ message, next }) => ({ ...toDetail(message, 1_024), ...(next && { next }) })),
+        }),
         ...(problem && { problem }),
         ...(isRoleGone && { problem: toDetail(msg('roles.undeclared', { app: appKeyOf(record), role }), 1_024) }),
         ...(endpointWarning && { endpointWarning }),
         ...(publicPortWarning && { publicPortWarning: toDetail(publicPortWarning, 1_024) }),
         ...(certificateWarning && { certificateWarning }),
-        state: isServed ? 'active' : 'conflict',
+        ...stateOf(record, isServed, ofName),
         ...(conflict && toDetail(describeConflict(catalog, conflict), 1_024)),
         urls: isPlainOnly ? urls.filter((url) => url.startsWith('http:')) : urls,
         endpoints: endpoints.map((endpoint) => ({ ...endpoint, hostName: view.nameOf(endpoint.hostId) })),
@@ -171,7 +206,11 @@ export function createIngressReader({
       const route = table().served.find((each) => each.id === id && appKeyOf(each) === appKeyOf({ stack, app }));
       const key = cipher.derive(SIGN_IN_KEY_PURPOSE);
       if (key === undefined) throw new ShoalError('not-ready', msg('trust.key-missing'));
-      return signInUrl(request, actor, route, { view: catalog, key, nowMs: clock.nowMs() });
+      return signInUrl(request, actor, route && atOwnAddress(table(), route), {
+        view: catalog,
+        key,
+        nowMs: clock.nowMs(),
+      });
     },
 
     async withStats(routes) {

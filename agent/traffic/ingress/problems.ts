@@ -1,4 +1,5 @@
 import { isAlive } from '../../../protocol/foundation/host-status.ts';
+import type { SafeAction } from '../../../protocol/health/actions.ts';
 import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/message.ts';
 import type { Route } from '../../../protocol/schemas/traffic/route.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
@@ -38,8 +39,10 @@ export function* findRouteProblems(routes: readonly Route[]): Generator<Finding>
     const skipped = optionalMessage(route.state === 'conflict' ? route : route.endpointWarning);
     if (problem) yield { kind: 'route.failing', stack, app, message: fromDetail(problem) };
     if (skipped) yield { kind: 'route.skipped', key: id, ...common, message: skipped };
-    for (const warning of warnings)
-      yield { kind: 'route.bypassed', key: hashHex(warning.detail), ...common, message: fromDetail(warning) };
+    for (const warning of warnings) {
+      const next = (warning.next as SafeAction | undefined) ?? common.next;
+      yield { kind: 'route.bypassed', key: hashHex(warning.detail), ...common, next, message: fromDetail(warning) };
+    }
     if (certificate?.kind.endsWith('failed')) {
       const message = msg('problems.certificate-failed', { name: certificate.name });
       // A renewal is tried again for weeks, until the certificate is about to expire.

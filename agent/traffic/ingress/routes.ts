@@ -65,6 +65,12 @@ export const ingressRoutes = defineRoutes<IngressPlatform>('ingress', (api, { pl
     needs: ['route.put', 'app'],
     description: "Adds a route, or updates the app's route with the same address. No container is restarted.",
     params: appParams,
+    query: {
+      closeBypasses: flag(
+        "Also close the ways around the route's access rules. Other HTTP routes to its port get those rules, and TCP and TLS " +
+          'routes and fallbacks to it are removed. If the app publishes the port, it is deployed without it.',
+      ),
+    },
     body: RouteRequest,
     example: { host: 'shop.example.com', targetPort: 80 },
     returns: { 200: Route, 201: Route },
@@ -73,6 +79,7 @@ export const ingressRoutes = defineRoutes<IngressPlatform>('ingress', (api, { pl
         kind: 'route.put',
         ...request.params,
         ...request.body,
+        ...(request.query.closeBypasses === 'true' && { closesBypasses: true }),
       });
       return reply.code(isNew ? 201 : 200).send(platform.ingress.describe(body as RouteRecord));
     },

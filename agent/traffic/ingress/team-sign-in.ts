@@ -7,6 +7,7 @@ import { ownerOf } from '../../foundation/access/core/access.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { wildcardOf } from '../certificates/core/names.ts';
+import { nameOf, readIngressSettings } from './core/route-table.ts';
 
 /** The purpose for which the key of tickets and cookies is derived from the mesh key. */
 export const SIGN_IN_KEY_PURPOSE = 'route sign-in';
@@ -26,7 +27,8 @@ export function signInUrl(
   { view, key, nowMs }: { readonly view: CatalogView; readonly key: string; readonly nowMs: number },
 ): string {
   const hasSignIn = route?.options?.policies?.some(({ teamOnly }) => teamOnly) === true;
-  if (route === undefined || !hasSignIn || !isDnsName(host) || ![host, wildcardOf(host)].includes(route.host ?? ''))
+  const name = route && nameOf(route, readIngressSettings(view).domain);
+  if (route === undefined || !hasSignIn || !isDnsName(host) || ![host, wildcardOf(host)].includes(name ?? ''))
     throw new ShoalError('not-found', msg('policies.no-sign-in', { host }));
   const team = ownerOf(view, 'stack', route.stack) ?? '';
   if (actor.role !== 'admin' && !actor.teams?.some((each) => each.team === team))

@@ -304,7 +304,10 @@ export class DesiredApps {
     }
     const containers = found.toSorted(byId);
     const locality = this.#localityFor(key, containers);
-    const networkApp = app && spec && this.#withGap(app, networkAppOf(app, spec, containers, this.hosts, locality, before.app), before.app);
+    const networkApp =
+      app &&
+      spec &&
+      this.#withGap(app, networkAppOf(app, spec, containers, this.hosts, locality, before.app), before.app);
     this.#current.add(key);
     this.#staleHosts.delete(key);
     if (!isDeepStrictEqual(containers, before.containers) || !isDeepStrictEqual(networkApp, before.app))

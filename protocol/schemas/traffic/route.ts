@@ -3,6 +3,7 @@ import { NO_TIMEOUT_MS } from '../../limits.ts';
 import { AppName, Name, StackName, Timestamp } from '../foundation/common.ts';
 import { codedDetail, detailOf } from '../foundation/message.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
+import { ProblemAction } from '../health/health-problem.ts';
 import { RoleName } from '../workloads/role.ts';
 import { VersionSpec } from '../workloads/version.ts';
 import { CertificateWarning } from './certificate.ts';
@@ -246,7 +247,7 @@ const detailFields = { detail: Type.Optional(Type.String({ maxLength: 1_024 })),
 export const Route = Type.Object(
   {
     ...routeFields,
-    /** `conflict`: an older route has its address, so it is not served. `detail` names that route. */
+    /** `conflict`: it is not served, because an older route has its address, or its automatic name would need different access rules. `detail` says which. */
     state: Type.Union([Type.Literal('active'), Type.Literal('conflict')]),
     ...detailFields,
     revision: Type.Optional(
@@ -257,13 +258,16 @@ export const Route = Type.Object(
     inheritedRules: Type.Optional(
       Type.Array(Type.String(), {
         description:
-          'The rules that a route takes from the parent of its preview or the limits of its fork, such as `basicAuth`.',
+          'The rules that a route takes from the parent of its preview, the limits of its fork or, at an automatic name, the named routes of its app, such as `basicAuth`.',
       }),
     ),
     warnings: Type.Optional(
-      Type.Array(Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail }), {
-        description: 'Other ways to the same container port that avoid an access policy.',
-      }),
+      Type.Array(
+        Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail, next: Type.Optional(ProblemAction) }),
+        {
+          description: 'Other ways to the same container port that avoid an access policy. `next` closes them.',
+        },
+      ),
     ),
     /** Present while the route fails most requests on a host. Its app is then degraded. Also present if the app lacks the route's role. */
     problem: Type.Optional(detailOf(1_024)),
@@ -319,6 +323,8 @@ export const routeCommands = [
     stack: Name,
     app: AppName,
     ...RouteRequest.properties,
+    /** Also closes the other routes and the published ports that get around this route's access rules. */
+    closesBypasses: Type.Optional(Type.Literal(true)),
     /** The ports that the route might need and that are in use, each with a host that uses it. The receiving member looks them up. */
     usedPorts: Type.Optional(Type.Record(HostPortKey, Name, { maxProperties: 4_096 })),
   }),

@@ -9,6 +9,18 @@ import type { Period } from './period.ts';
 const deniedBy = (policies: readonly { readonly deny?: readonly string[] | undefined }[] = []): string[] =>
   policies.flatMap(({ deny = [] }) => deny);
 
+/** An automatic name has the rules of its app's named routes to that port, and refuses everyone if those differ. */
+function deniedByNames(route: Inventory['routes'][number], routes: Inventory['routes']): string[] {
+  if (route.host !== undefined || route.internal) return [];
+  const lists = routes
+    .filter(
+      ({ stack, app, targetPort }) => stack === route.stack && app === route.app && targetPort === route.targetPort,
+    )
+    .filter(({ protocol, host }) => protocol === 'http' && host !== undefined)
+    .map(({ options }) => deniedBy(options?.policies));
+  return new Set(lists.map((list) => list.join())).size <= 1 ? lists.flat() : ['0.0.0.0/0', '::/0'];
+}
+
 /** Checks that each member's proxy applies the policies that the API shows, and sends requests only to containers that exist. */
 export function checkServedRoutes({ world, journal, members }: Run, { routes, containers }: Inventory): void {
   const addresses = containers.map(({ labels }) => labels[labelKeys.address]);
@@ -22,7 +34,10 @@ export function checkServedRoutes({ world, journal, members }: Run, { routes, co
       // A preview also has the policies of the same app in its stack.
       const [, parent] = /^(.*)-pr-\d+$/.exec(route.stack) ?? [];
       const inherited = routes.filter(({ stack, app }) => stack === firstNameOf(parent ?? '') && app === route.app);
-      const wanted = new Set([route, ...inherited].flatMap(({ options }) => deniedBy(options?.policies)));
+      const own = [route, ...inherited].flatMap(({ options }) => deniedBy(options?.policies));
+      const ofNames = deniedByNames(route, routes);
+      if (ofNames.length > 0) journal.count('automatic name compared');
+      const wanted = new Set([...own, ...ofNames]);
       const served = new Set(deniedBy(policies));
       if (wanted.size > 0) journal.count('served policy compared');
       if (!served.isSupersetOf(wanted) || (served.size > wanted.size && !isTemporary(route.stack)))
@@ -36,7 +51,11 @@ export function checkServedRoutes({ world, journal, members }: Run, { routes, co
 /** Checks that no route loses its address to another. Only the routes of two sides of a partition can clash. */
 export function checkAddresses({ run, before, after }: Period): void {
   if (run.mesh.wasSplitSince(before.atMs)) return;
-  for (const { id, stack, app, state, detail } of after.routes)
-    if (state === 'conflict' && before.routes.some((each) => each.id === id && each.state === 'active'))
+  for (const { id, stack, app, state, detail, codedDetail } of after.routes)
+    if (
+      state === 'conflict' &&
+      codedDetail?.code !== 'policies.name-not-served' &&
+      before.routes.some((each) => each.id === id && each.state === 'active')
+    )
       run.journal.fail('a setting stays', 'a route loses its address', `${stack}/${app}: ${detail}`);
 }

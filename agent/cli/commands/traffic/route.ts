@@ -86,6 +86,9 @@ Examples:
   shoal route policy shop.example.com --maintenance
   shoal route policy shop.example.com --no-maintenance
 
+  # Close the other ways to the same port of the app
+  shoal route policy shop.example.com --close-bypasses
+
   # Remove the policy of /admin
   shoal route policy shop.example.com --path /admin --clear
 `;
@@ -164,7 +167,11 @@ function addRouteCommands(program: Command, handle: Handle): void {
   const policy = selecting(route.command('policy'))
     .description('Protect a route, or change its requests and responses; omitted settings are unchanged')
     .option('--path <prefix>', 'Path that the policy covers, such as /admin (default: the whole route)')
-    .option('--clear', 'Remove the policy with all its rules');
+    .option('--clear', 'Remove the policy with all its rules')
+    .option(
+      '--close-bypasses',
+      'Protect or remove the other routes and published ports that get around its access rules',
+    );
   handle(withConfirmFlags(withPolicyFlags(policy)).addHelpText('after', POLICY_EXAMPLES), setPolicy);
   handle(
     withConfirmFlags(selecting(route.command('rm').description('Remove a route; containers keep running'))),
@@ -286,9 +293,12 @@ async function putPolicies(session: Session, route: Route, policies: RoutePolicy
 
 async function setPolicy(
   session: Session,
-  flags: PolicyFlags & PathFlag & ConfirmFlags & { readonly clear?: boolean },
+  flags: PolicyFlags & PathFlag & ConfirmFlags & { readonly clear?: boolean; readonly closeBypasses?: boolean },
   args: readonly string[],
 ): Promise<void> {
+  if (flags.closeBypasses && (flags.clear || flags.path !== undefined || hasPolicyFlags(flags)))
+    throw usageError('--close-bypasses takes no rules', 'set the rules first, then run it as a command of its own');
+  if (flags.closeBypasses) return closeBypasses(session, flags, args);
   if (flags.clear && hasPolicyFlags(flags)) throw usageError('--clear removes the whole policy, so it takes no rules');
   if (flags.clear) return removePolicy(session, flags, args);
   if (!hasPolicyFlags(flags))
@@ -302,6 +312,24 @@ async function setPolicy(
     await changePolicies(session, route.options.policies ?? [], flags.path, flags),
     'updated',
   );
+}
+
+async function closeBypasses(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+  const api = await session.api();
+  const route = await findRoute(api, args);
+  const { stack, app, protocol, host, path, port, targetPort, internal } = route;
+  const effect =
+    `Other HTTP routes to port ${targetPort} of ${stack}/${app} get the access rules of ${routeText(route)}. ` +
+    'TCP and TLS routes and fallbacks to that port are removed. If the app publishes it, the app is deployed without it.';
+  await confirm(session, flags, positionals(args)[0], effect);
+  const changed = await api.call('addRoute', {
+    params: { stack, app },
+    query: { closeBypasses: true },
+    body: { protocol, host, path, port, targetPort, internal },
+    ifMatch: etagOf(route),
+  });
+  session.done(`ways around route ${routeText(route)} closed`, changed);
+  printWarnings(session, [changed]);
 }
 
 async function removePolicy(session: Session, flags: ConfirmFlags & PathFlag, args: readonly string[]): Promise<void> {

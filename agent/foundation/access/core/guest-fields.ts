@@ -33,7 +33,7 @@ const details = `$.adopt $.allowList $.changedFiles $.command $.confinedTo $.des
   extraImages.* extraPlatforms.* failing.path $.files.path homes.* macvlan.gateway macvlan.range macvlan.subnet metrics.path
   nextCursor nfs.server pointer publicKey pullRequestUrl records.value repositoryDockerfile result.digest secrets.env since slowest.path
   subject template.digest timeZone title unsetEnv url urls versionIds.*
-  push.options deploy.options deploys.options silencedUntil $.next effects.next advice lastResort lastResort.action
+  push.options deploy.options deploys.options silencedUntil $.next effects.next warnings.next advice lastResort lastResort.action
   next.command next.params next.params.run next.query next.query.keepImageOf next.body action.params action.body`;
 
 /** Options of a container that have a fixed notation, without room for other text. */

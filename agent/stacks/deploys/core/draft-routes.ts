@@ -5,10 +5,11 @@ import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts'
 import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { describeRemovedRules } from '../../../../protocol/traffic/route-policies.ts';
 import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
+import { describeUnserved, hasAutomaticName } from '../../../traffic/ingress/core/automatic-names.ts';
 import { findBypasses } from '../../../traffic/ingress/core/bypasses.ts';
 import { liveRoutes } from '../../../traffic/ingress/core/live-routes.ts';
 import type { UsedPorts } from '../../../traffic/ingress/core/route-decisions.ts';
-import { readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
+import { nameRulesAmong, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import { publicPortWarningOf } from '../../../traffic/ingress/core/route-urls.ts';
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
@@ -76,6 +77,21 @@ function commandOf(draft: Draft, put: Put, drifts: Drifts, leaving: readonly Rou
   return { ...restored, ...command, ...(restored.options && { options }) };
 }
 
+/** Checks whether an automatic name will take its rules from a new route, which can be added before the old ones are deleted. */
+function guardsAutomaticName(view: Draft['before'], put: Put): boolean {
+  const { host, path, targetPort } = normalizeAddress(put);
+  const routes = liveRoutes(view, put.stack);
+  const isInTheWay = (route: RouteRecord) => route.host === host && (route.path === path || route.app !== put.app);
+  return (
+    host !== undefined &&
+    !put.default &&
+    !put.role &&
+    !put.options?.fallback &&
+    routes.some((route) => hasAutomaticName(route) && route.app === put.app && route.targetPort === targetPort) &&
+    !routes.some(isInTheWay)
+  );
+}
+
 /**
  * Returns the command that protects an existing route before anything else changes. Otherwise it would be open while a new version
  * rolls out, or after the protected route that it takes over is deleted. A policy that loses a rule waits for the new version.
@@ -89,7 +105,8 @@ function earlyProtectionOf({ before }: Draft, put: Put): Put[] {
     isActive(put.app) &&
     policies.every(({ forwardAuth }) => forwardAuth === undefined || isActive(forwardAuth.app, forwardAuth.stack)) &&
     describeRemovedRules('', stored?.options?.policies, policies).length === 0;
-  if (stored === undefined || !isEarly) return [];
+  if (!isEarly) return [];
+  if (stored === undefined) return guardsAutomaticName(before, put) ? [put] : [];
   return [{ kind: 'route.put', stack: put.stack, app: put.app, ...normalizeAddress(stored), options: { policies } }];
 }
 
@@ -111,6 +128,9 @@ function reportAccess(draft: Draft, stack: string, old: readonly RouteRecord[], 
   }
   const own = served.filter((route) => route.stack === stack);
   for (const { message } of findBypasses(own, draft.view)) draft.report('warning', message);
+  const nameRules = nameRulesAmong(all.filter((route) => route.stack === stack));
+  for (const route of own)
+    for (const message of describeUnserved(route, nameRules.get(route.id))) draft.report('warning', message);
   for (const message of own.flatMap((route) => publicPortWarningOf(route, settings) ?? []))
     draft.report('warning', message);
 }

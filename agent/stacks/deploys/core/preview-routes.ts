@@ -4,6 +4,7 @@ import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts'
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { OWN_RULES_LABEL, ruleNamesOf } from '../../../../protocol/traffic/route-policies.ts';
 import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
+import { nameRulesOf, withNameRules } from '../../../traffic/ingress/core/automatic-names.ts';
 import { isRedirectOnly } from '../../../traffic/ingress/core/inherited-policies.ts';
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
 import { notice } from './draft.ts';
@@ -51,6 +52,13 @@ function portEntryOf({ name: app, spec, ports = [] }: StackApp, routed: readonly
   if (port === undefined || routed.some((entry) => entry.app === app)) return [];
   return [{ app, route: { targetPort: port.target, ...(port.at && { at: port.at }) } }];
 }
+
+/** Every route of a preview has a name, so one that has an automatic name in production takes the rules of the others now. */
+const withRulesOfNames = (entries: readonly Entry[]): Entry[] =>
+  entries.map(({ app, route }) => {
+    const ofApp = entries.flatMap((each) => (each.app === app ? each.route : []));
+    return { app, route: withNameRules(route, nameRulesOf(route, ofApp)) };
+  });
 
 /** Gives each site its host name. The most likely front page gets the preview's own name, unless the file has chosen. */
 function hostsOf(entries: readonly Entry[], { stack, domain, isFork }: Target): ReadonlyMap<string, string> {
@@ -107,7 +115,7 @@ export function previewRoutes(
   const declared = inFile.filter(({ route }) => isSite(route));
   const addresses = new Set(declared.map(addressOf));
   const routed = [...declared, ...copied.filter((entry) => !addresses.has(addressOf(entry)))];
-  const sites = [...routed, ...apps.flatMap((app) => portEntryOf(app, routed))];
+  const sites = withRulesOfNames([...routed, ...apps.flatMap((app) => portEntryOf(app, routed))]);
   const hosts = hostsOf(sites, target);
   const entries = [
     ...sites.map((entry) => ({ ...entry, route: { ...entry.route, host: hosts.get(siteOf(entry)) ?? '' } })),

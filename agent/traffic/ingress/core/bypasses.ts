@@ -1,30 +1,30 @@
 import { overlaps } from '../../../../protocol/foundation/ipv4.ts';
+import { commandOf, type SafeAction } from '../../../../protocol/health/actions.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { DEFAULT_NETWORK_RANGE } from '../../../../protocol/schemas/traffic/network.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
-import { accessRules, type RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
-import {
-  isWithin,
-  keepsOwnRule,
-  OWN_RULES_LABEL,
-  type OwnRuleKind,
-  policyPathOf,
-} from '../../../../protocol/traffic/route-policies.ts';
+import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import type { PortSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { keepsOwnRule, OWN_RULES_LABEL, type OwnRuleKind } from '../../../../protocol/traffic/route-policies.ts';
 import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { networkSettingsRecord } from '../../../foundation/hosts/records.ts';
-import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { versionRecords } from '../../../workloads/apps/records.ts';
 import { networkRecords } from '../../network/records.ts';
 import { ingressSettingsRecord } from '../records.ts';
+import { avoids, policiesOf } from './access-rules.ts';
+import { hasAutomaticName, nameRulesOf, withNameRules } from './automatic-names.ts';
 import { appKeyOf } from './route-table.ts';
+import { normalizeAddress } from './route-validation.ts';
 
 /** A way to reach a container port that avoids the access policy of a route. */
 export interface Bypass {
   /** The ids of the protected route, and of the route that gets around it. */
   readonly routeIds: readonly string[];
   readonly message: Message;
+  /** The request that closes it, unless only a user can. */
+  readonly next?: ReturnType<typeof closeAction>;
 }
 
 /** No load balancer needs a shorter prefix. That of the private IPv6 addresses has this length. */
@@ -32,14 +32,11 @@ const TRUSTED_PREFIX_MIN = 7;
 
 type Target = Pick<RouteRecord, 'stack' | 'app' | 'targetPort'>;
 
-const policiesOf = (route: RouteRecord): readonly RoutePolicy[] => route.options?.policies ?? [];
-const rulesOf = (policy: RoutePolicy) => accessRules.filter((rule) => Boolean(policy[rule]));
+export const restrictionsOf = (route: RouteRecord) => (route.internal ? [] : policiesOf(route).filter(hasAccessRule));
 
-/** Returns the part of the app that a policy covers, as a path that the app sees. */
-export function appPathOf(route: RouteRecord, policy: RoutePolicy = {}): string {
-  const path = policyPathOf(policy) || policyPathOf(route);
-  return route.options?.stripPrefix === true ? path.slice(policyPathOf(route).length) : path;
-}
+/** Checks whether a published port lets other machines connect to a container port. */
+export const isOpenTo = (targetPort: number, { container, protocol = 'tcp', address = '' }: PortSpec): boolean =>
+  container === targetPort && protocol === 'tcp' && !address.startsWith('127.');
 
 /** Internal routes are left out, because their clients can connect to the container anyway. */
 function reaches(other: RouteRecord, { stack, app, targetPort }: Target): boolean {
@@ -53,18 +50,6 @@ function reaches(other: RouteRecord, { stack, app, targetPort }: Target): boolea
   );
 }
 
-function avoids(other: RouteRecord, route: RouteRecord, policy: RoutePolicy): boolean {
-  const guarded = appPathOf(route, policy);
-  const reachable = appPathOf(other);
-  if (!isWithin(guarded, reachable) && !isWithin(reachable, guarded)) return false;
-  const shared = guarded.length > reachable.length ? guarded : reachable;
-  const covering = policiesOf(other).filter((each) => isWithin(shared, appPathOf(other, each)));
-  if (covering.some(({ redirect }) => redirect !== undefined)) return false;
-  return !rulesOf(policy).every((rule) =>
-    covering.some((each) => canonicalJson(each[rule]) === canonicalJson(policy[rule])),
-  );
-}
-
 const specsOf = (view: CatalogView, { stack, app }: RouteRecord) =>
   (readApp(view, stack, app)?.deployments ?? []).flatMap(
     ({ version }) => view.get(versionRecords.key(stack, app, version))?.spec ?? [],
@@ -75,15 +60,14 @@ function* publishedWays(view: CatalogView, route: RouteRecord): Generator<Messag
     if (networkMode === 'host') yield msg('policies.way-host-network');
     for (const { name } of networks)
       if (view.get(networkRecords.key(name))?.macvlan) yield msg('policies.way-macvlan', { name });
-    for (const { container, host, protocol = 'tcp', address = '' } of ports)
-      if (container === route.targetPort && protocol === 'tcp' && !address.startsWith('127.'))
-        yield msg('policies.way-published', { port: host === undefined ? String(container) : `${host}:${container}` });
+    for (const { container, host } of ports.filter((port) => isOpenTo(route.targetPort, port)))
+      yield msg('policies.way-published', { port: host === undefined ? String(container) : `${host}:${container}` });
   }
 }
 
 /** Checks whether a route's access policy guards a TCP port of an app. */
 export const isProtectedPort = (routes: readonly RouteRecord[], target: Target): boolean =>
-  routes.some((route) => policiesOf(route).some((policy) => rulesOf(policy).length > 0) && reaches(route, target));
+  routes.some((route) => policiesOf(route).some(hasAccessRule) && reaches(route, target));
 
 /** Warns of the trusted proxies that let others claim any address. A container reaches other hosts from its host's address. */
 export function trustWarnings(view: CatalogView, hostAddresses: readonly string[] = []): Message[] {
@@ -113,25 +97,51 @@ export const findBypasses = (routes: readonly RouteRecord[], view: CatalogView):
   ...routes.flatMap((route) => [...weakenedRules(view, route)].map((message) => ({ routeIds: [route.id], message }))),
 ];
 
+/** Lists the routes that lead to the container port of a protected route without its policy. */
+export function routesAround(route: RouteRecord, routes: readonly RouteRecord[]): RouteRecord[] {
+  const restricting = restrictionsOf(route);
+  if (restricting.length === 0) return [];
+  return routes.filter((other) => {
+    if (other.id === route.id || !reaches(other, route)) return false;
+    const ofApp = () => routes.filter(({ app }) => app === other.app);
+    // The default route serves other names than its automatic one, and those with only its own policies.
+    const served =
+      hasAutomaticName(other) && !other.default ? withNameRules(other, nameRulesOf(other, ofApp())) : other;
+    return restricting.some((policy) => avoids(served, route, policy));
+  });
+}
+
 /** Finds the routes and published ports that lead to a protected container port without its policy. */
 function findOtherWays(routes: readonly RouteRecord[], view: CatalogView): Bypass[] {
   return routes.flatMap((route) => {
-    const restricting = route.internal === true ? [] : policiesOf(route).filter((policy) => rulesOf(policy).length > 0);
-    if (restricting.length === 0) return [];
-    const params = { route: formatRoute(route), app: appKeyOf(route), port: route.targetPort };
-    const others = routes.filter(
-      (other) =>
-        other.id !== route.id && reaches(other, route) && restricting.some((policy) => avoids(other, route, policy)),
-    );
+    if (restrictionsOf(route).length === 0) return [];
+    const next = closeAction(route);
+    const bypass = (way: Message, canClose: boolean, ...otherIds: string[]): Bypass => {
+      const advice = canClose
+        ? msg('policies.close-with', { command: commandOf(next) })
+        : msg('policies.close-by-hand');
+      const params = { route: formatRoute(route), app: appKeyOf(route), port: route.targetPort, way, advice };
+      return {
+        routeIds: [route.id, ...otherIds],
+        message: msg('policies.bypassed', params),
+        ...(canClose && { next }),
+      };
+    };
     const [published] = publishedWays(view, route);
     return [
-      ...others.map((other) => ({
-        routeIds: [route.id, other.id],
-        message: msg('policies.bypassed', { ...params, way: msg('policies.way-route', { route: formatRoute(other) }) }),
-      })),
-      ...(published
-        ? [{ routeIds: [route.id], message: msg('policies.bypassed', { ...params, way: published }) }]
-        : []),
+      ...routesAround(route, routes).map((other) =>
+        bypass(msg('policies.way-route', { route: formatRoute(other) }), true, other.id),
+      ),
+      ...(published ? [bypass(published, published.code === 'policies.way-published')] : []),
     ];
   });
 }
+
+/** Returns the request that closes the ways around a route. */
+const closeAction = (route: RouteRecord) =>
+  ({
+    operation: 'addRoute',
+    params: { stack: route.stack, app: route.app },
+    query: { closeBypasses: true },
+    body: normalizeAddress(route),
+  }) as const satisfies SafeAction;

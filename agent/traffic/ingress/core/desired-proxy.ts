@@ -9,8 +9,9 @@ import { compareText } from '../../../foundation/lib/core/order.ts';
 import { engineName } from '../../../workloads/runtime/core/engine-name.ts';
 import { inRole, type NetworkApp, type NetworkState } from '../../network/core/network-state.ts';
 import { type Locality, preferZone } from '../../network/core/prefer-zone.ts';
+import { policiesOf } from './access-rules.ts';
 import type { ProxyBackend, ProxyPassthrough, ProxyPolicy, ProxyRoute, ProxyState, Sleeper } from './proxy-state.ts';
-import { appKeyOf, nameOf, type RouteTable } from './route-table.ts';
+import { appKeyOf, atOwnAddress, nameOf, type RouteTable } from './route-table.ts';
 
 export interface DesiredProxyInput {
   readonly table: RouteTable;
@@ -93,10 +94,10 @@ export function desiredProxy(input: DesiredProxyInput): ProxyState {
 }
 
 /** Indexes the routes by each app that they send traffic to: their own, a fallback, or one that authenticates. */
-export function routesByApp({ served }: RouteTable): MultiMap<string, RouteRecord> {
+export function routesByApp(table: RouteTable): MultiMap<string, RouteRecord> {
   const index = new MultiMap<string, RouteRecord>();
-  for (const route of served) {
-    const { fallback, policies = [] } = route.options ?? {};
+  for (const route of table.served) {
+    const { fallback, policies = [] } = atOwnAddress(table, route).options ?? {};
     const targets = [route, fallback, ...policies.map(({ forwardAuth }) => forwardAuth)];
     for (const target of targets)
       if (target !== undefined && 'app' in target) index.add(appKeyOf({ stack: route.stack, ...target }), route);
@@ -173,7 +174,8 @@ function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute 
   const host = nameOf(route, table.settings.domain);
   const backend = (name: string, port: number, role?: string) =>
     backendOf(route, inRole(apps.get(appKeyOf({ stack, app: name })), role), port, input.locality);
-  const { fallback, policies, accessLog = 'on' } = options;
+  const { fallback, accessLog = 'on' } = options;
+  const policies = atOwnAddress(table, route).options?.policies;
   const sleeper = input.sleepers?.get(appKeyOf(route));
   const team = table.teams.get(stack) ?? '';
   const own = backend(app, route.targetPort, route.role);
@@ -190,6 +192,10 @@ function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute 
       policies: policies.map((policy) => proxyPolicyOf(policy, route, input)),
       owner: team,
     }),
+    ...(route.default === true &&
+      table.nameRules?.has(id) && {
+        defaultPolicies: policiesOf(route).map((policy) => proxyPolicyOf(policy, route, input)),
+      }),
     ...(accessLog !== 'off' && { accessLog }),
     ...(assignedPort === undefined
       ? {}

@@ -9,7 +9,7 @@ const sizeOf = (value: unknown): number => utf8.encode(JSON.stringify(value)).le
 
 /** Returns a route that keeps its address and responds with 503, so that no wider route gets its requests. */
 function skipRoute(route: ProxyRoute, skipReason: string): ProxyRoute {
-  const { policies: _, fallback: __, ...address } = route;
+  const { policies: _, defaultPolicies: ___, fallback: __, ...address } = route;
   return { ...address, backend: { port: route.backend.port, endpoints: [] }, skipReason };
 }
 

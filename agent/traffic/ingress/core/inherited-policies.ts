@@ -3,10 +3,8 @@ import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts'
 import { hasAccessRule, policyLimits, type RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { isWithin, policyPathOf, ruleNamesOf } from '../../../../protocol/traffic/route-policies.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
+import { CLOSED, policiesOf } from './access-rules.ts';
 
-const CLOSED: readonly RoutePolicy[] = [{ deny: ['0.0.0.0/0', '::/0'] }];
-
-const policiesOf = (route: RouteRecord): readonly RoutePolicy[] => route.options?.policies ?? [];
 const strippedPathOf = (route: RouteRecord): string => (route.options?.stripPrefix ? policyPathOf(route) : '');
 
 /** Checks whether a route sends all its requests elsewhere, as `www` often does. */

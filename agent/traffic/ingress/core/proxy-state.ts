@@ -93,6 +93,8 @@ export interface ProxyRoute {
   readonly skipReason?: string;
   /** Shortest path first. */
   readonly policies?: readonly ProxyPolicy[];
+  /** If present, they replace `policies` for the requests that it gets only as the default route. */
+  readonly defaultPolicies?: readonly ProxyPolicy[];
   /** Default: off. */
   readonly accessLog?: 'on' | 'with-query';
   /** Routes with the same value share the time that the proxy spends on verifying passwords. */

@@ -24,6 +24,7 @@ import { activeApp, readApp } from '../../../workloads/apps/core/apps.ts';
 import { forkOf, previewParentOf } from '../../../workloads/apps/core/stacks.ts';
 import { versionRecords } from '../../../workloads/apps/records.ts';
 import { routeRecords } from '../records.ts';
+import { closeRoutesAround } from './close-bypasses.ts';
 import { liveRoutes } from './live-routes.ts';
 import { mergeOptions } from './merge-options.ts';
 import { validatePolicies } from './policy-validation.ts';
@@ -76,8 +77,15 @@ export function putRoute(command: CommandOf<'route.put'>, view: CatalogView, con
   const target = { stack, app, appUid: found.app.uid, hasNetwork: hasNetwork(view, found.app), hasRole, usedPorts };
   const decided = decideRoute(command, target, { view, table: readRouteTable(view) }, context);
   if (!decided.ok) return decided;
+  const closed = command.closesBypasses ? closeRoutesAround(decided.route, view) : undefined;
+  if (closed?.ok === false) return closed;
   const key = routeRecords.key(stack, app, decided.route.id);
-  return { ok: true, writes: [{ key, value: decided.route }], body: decided.route, primaryKey: key };
+  return {
+    ok: true,
+    writes: [{ key, value: decided.route }, ...(closed?.writes ?? [])],
+    body: decided.route,
+    primaryKey: key,
+  };
 }
 
 export function deleteRoute({ stack, app, route }: CommandOf<'route.delete'>, view: CatalogView): Verdict {

@@ -16,6 +16,7 @@ import { forkOf } from '../../../workloads/apps/core/stacks.ts';
 import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import type { PortKey } from '../../../workloads/placement/core/ports.ts';
 import { ingressSettingsRecord, routeRecords } from '../records.ts';
+import { hasAutomaticName, type NameRules, nameRulesOf, withNameRules } from './automatic-names.ts';
 import { inheritedPolicies, withForkSignIn, withInherited } from './inherited-policies.ts';
 import { liveRoutes } from './live-routes.ts';
 
@@ -48,6 +49,8 @@ export interface RouteTable {
   readonly conflicts: ReadonlyMap<string, Conflict>;
   /** The team of each stack that has a route or an authentication app. Stacks of the mesh admins are absent. */
   readonly teams: ReadonlyMap<string, string>;
+  /** What automatic names take from named routes, by route id. Only `readServedTable` fills it. */
+  readonly nameRules?: ReadonlyMap<string, NameRules>;
 }
 
 const DEFAULT_BINDING: Binding = { what: '(default)', field: 'default' };
@@ -175,27 +178,44 @@ function teamsOf(view: CatalogView, routes: readonly RouteRecord[]): RouteTable[
   );
 }
 
+/** Finds the rules that the automatic names among some routes take from the others, by route id. */
+export function nameRulesAmong(routes: readonly RouteRecord[]): Map<string, NameRules> {
+  const byApp = Map.groupBy(routes, appKeyOf);
+  return new Map(
+    routes.filter(hasAutomaticName).flatMap((route) => {
+      const rules = nameRulesOf(route, byApp.get(appKeyOf(route)) ?? []);
+      return rules === undefined ? [] : [[route.id, rules] as const];
+    }),
+  );
+}
+
+/** Lists the routes of a preview's parent. An automatic name that is not served must not close the preview's other names. */
+function parentRoutesOf(view: CatalogView, parent: string): RouteRecord[] {
+  const routes = view.list(routeRecords.prefix(parent)).map(({ value }) => value);
+  const rules = nameRulesAmong(routes);
+  return routes.map((route) => (rules.get(route.id)?.differing ? route : withNameRules(route, rules.get(route.id))));
+}
+
 /** Returns what a route inherits. The records of a deleted app's routes still count, so its preview is not opened first. */
 export function inheritedBy(view: CatalogView, route: RouteRecord): readonly RoutePolicy[] {
   const { previewOf, isOfFork, internal, stack } = route;
-  const ofParent =
-    previewOf === undefined
-      ? []
-      : inheritedPolicies(
-          route,
-          view.list(routeRecords.prefix(previewOf)).map(({ value }) => value),
-        );
+  const ofParent = previewOf === undefined ? [] : inheritedPolicies(route, parentRoutesOf(view, previewOf));
   const needsSignIn = isOfFork && !internal && forkOf(view, stack)?.limits.includes('url') !== false;
   return needsSignIn ? withForkSignIn(route, ofParent) : ofParent;
 }
 
 /** Reads the table for the proxy. In `served`, the routes of previews have their parents' current policies, and those of forks their sign-in. */
 export function readServedTable(view: CatalogView): RouteTable {
-  const table = readRouteTable(view);
+  const stored = readRouteTable(view);
+  const table = { ...stored, nameRules: nameRulesAmong(stored.all) };
   if (table.served.every(({ previewOf, isOfFork }) => previewOf === undefined && !isOfFork)) return table;
   const served = table.served.map((route) => withInherited(route, inheritedBy(view, route)));
-  return { ...table, served, teams: teamsOf(view, served) };
+  return { ...table, served, teams: teamsOf(view, [...table.all, ...served]) };
 }
+
+/** Returns a served route with the policies that apply at its own name and port. */
+export const atOwnAddress = ({ nameRules }: RouteTable, route: RouteRecord): RouteRecord =>
+  withNameRules(route, nameRules?.get(route.id));
 
 /**
  * Gives an HTTP route without a name the subdomain and port that it needs. It keeps those it has, unless another route holds them.

@@ -65,8 +65,10 @@ function balancer.prepare(route, skip)
   for _, backend in ipairs(route.backends) do
     prepare_backend(route, backend, true, skip)
   end
-  for _, policy in ipairs(route.policies) do
-    if policy.forwardAuth then prepare_backend(route, policy.forwardAuth.backend, false, skip) end
+  for _, policies in ipairs({ route.policies, route.defaultPolicies }) do
+    for _, policy in ipairs(policies) do
+      if policy.forwardAuth then prepare_backend(route, policy.forwardAuth.backend, false, skip) end
+    end
   end
 end
 

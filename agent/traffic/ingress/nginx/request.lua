@@ -107,7 +107,8 @@ function request.route()
   local target, is_valid, covering = nil, true, NONE
   if route and not route.is_skipped then
     target, is_valid = app_target(route)
-    covering = policies.covering(route, route.has_path_policies and read.variable("request_uri"), target)
+    local ruled = not ctx.is_named and listener ~= OWN_PORT and route.as_default or route
+    covering = policies.covering(ruled, ruled.has_path_policies and read.variable("request_uri"), target)
     local location = not is_internal and locations.choose(route, headers, covering)
     -- A named location starts with an empty ngx.ctx and calls this function again.
     if location then return ngx.exec(location) end

@@ -17,6 +17,10 @@ local function prepare(route, skip)
   route.has_no_timeout = route.timeoutMs >= NO_TIMEOUT_MS
   route.timeout_s = route.has_no_timeout and FOREVER_S or route.timeoutMs / 1000
   policies.prepare(route)
+  if route.defaultPolicies then
+    route.as_default = { id = route.id, pathPrefix = route.pathPrefix, policies = route.defaultPolicies }
+    policies.prepare(route.as_default)
+  end
   balancer.prepare(route, skip)
 end
 

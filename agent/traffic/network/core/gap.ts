@@ -28,7 +28,8 @@ const STARTING_REASONS = ['health-pending', 'port-closed'];
 const endpointsOf = (app: NetworkApp | undefined) => inRole(app)?.endpoints ?? [];
 
 const isFailing = ({ phase, reason }: Container): boolean =>
-  ['backoff', 'completed', 'paused'].includes(phase) || (reason !== undefined && !STARTING_REASONS.includes(reason.code));
+  ['backoff', 'completed', 'paused'].includes(phase) ||
+  (reason !== undefined && !STARTING_REASONS.includes(reason.code));
 
 const isStoppedOnPurpose = ({ phase, suspendedAt }: Container): boolean =>
   phase === 'stopping' || phase === 'removing' || suspendedAt !== undefined;
@@ -57,7 +58,9 @@ export function gapStartOf(
   const { app, nowMs } = facts;
   if (!wantsContainers(facts)) return undefined;
 
-  const isReplacing = app.deployments.some(({ rollout }) => rollout && !rollout.paused && rollout.proven < rollout.open);
+  const isReplacing = app.deployments.some(
+    ({ rollout }) => rollout && !rollout.paused && rollout.proven < rollout.open,
+  );
   const containers = facts.containers.filter(({ phase }) => phase !== 'failed');
   const onTheirWay = containers.filter(
     (each) => isReachable(each) && !isStoppedByUser(each) && (isReplacing || !isFailing(each)),

@@ -32,7 +32,7 @@ export function PlanView({ planned: { plan, routes, needs, isStale, problem } }:
       {routes.length > 0 && <LastingRoutes routes={routes} />}
       <AssumedNeeds needs={needs} />
       <Notices of={plan.warnings ?? []} />
-      <RouteWarnings routes={routes} />
+      <RouteWarnings routes={routes} isPlan />
       {plan.auctions.map((auction) => (
         <Placements key={`${auction.version} ${auction.wanted[0]}`} auction={auction} />
       ))}

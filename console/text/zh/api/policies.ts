@@ -24,8 +24,13 @@ export const policies: Record<keyof typeof english, string> = {
   'policies.auth-app-not-found': '此路由所属的团队中不存在认证应用 {stack}/{app}。请先部署它。',
   'policies.client-hidden':
     '{app} 以主机网络模式运行，因此经其他主机上的路由 {route} 访问时，它看到的是私有地址而不是客户端的地址；请不要让它信任私有地址，或关闭主机网络模式。',
-  'policies.bypassed':
-    '路由 {route} 的访问策略可被绕过：{way}无需经过该策略即可到达 {app} 的端口 {port}；请删除该入口，或同样对其加以保护。',
+  'policies.bypassed': '路由 {route} 的访问策略可被绕过：{way}无需经过该策略即可到达 {app} 的端口 {port}；{advice}',
+  'policies.close-with': '要关闭该入口，请运行 {command}',
+  'policies.close-by-hand': '请删除该入口，或同样对其加以保护。',
+  'policies.nothing-to-close': '路由 {route} 没有可被绕过的访问规则。请先为其设置一条，例如密码。',
+  'policies.cannot-close': '路由 {route} 的策略过多，无法再添加这些规则。请删除该路由或它的部分策略。',
+  'policies.name-not-served':
+    '{app} 的自动域名未提供服务，因为路由 {first} 和 {second} 对该端口的访问规则不同。请为它们设置相同的规则，或为此路由设置自己的访问规则，或删除此路由。',
   'policies.own-address-rule':
     '{app} 的 Compose 文件含有关于客户端地址的规则，而路由 {route} 会隐藏这些地址，请为路由添加允许列表，或读取 X-Forwarded-For 并将 x-shoal.checkAccessRules 设为 false。',
   'policies.own-proxy-rule':

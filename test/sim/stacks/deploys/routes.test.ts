@@ -119,6 +119,21 @@ describe('the routes of a stack', () => {
   );
 
   it(
+    'protect the automatic name throughout a deploy that renames their route',
+    scenario(async (stack, mesh) => {
+      const routes = (name: string) =>
+        `x-shoal: { routes: ["80", { route: "${name}:80", policies: [{ allow: [192.0.2.0/24] }] }] }`;
+      await stack.up({ web: routes('a.test') });
+      await mesh.advance(1_000);
+      const seen = new Set<string | undefined>();
+      const { proxy } = mesh.host(1);
+      mesh.clock.every(5, () => seen.add(proxy.state?.routes.find(({ host }) => !host)?.policies?.[0]?.allow?.join()));
+      await stack.up({ web: `environment: [A=b], ${routes('b.test')}` });
+      expect([...seen]).toEqual(['192.0.2.0/24']);
+    }),
+  );
+
+  it(
     'are protected throughout a deploy that turns a route into a path policy',
     scenario(async (stack, mesh) => {
       await stack.up({

@@ -16,7 +16,9 @@ const withApp = (test: (mesh: MemoryMesh, outcomes: () => string[]) => Promise<v
   onMesh({ hosts: 3, latencyMs: 20 }, async (mesh) => {
     await deployed(mesh, 1, deployOf('web', 1, { volumes }));
     await mesh.run(1, { kind: 'route.put', ...web, host: 'web.test', targetPort: 80 });
-    await mesh.until('the route', () => mesh.running.every(({ proxy }) => proxy.state?.routes[0]?.backend.endpoints[0]));
+    await mesh.until('the route', () =>
+      mesh.running.every(({ proxy }) => proxy.state?.routes[0]?.backend.endpoints[0]),
+    );
     const histories = mesh.running.map(({ proxy }) => {
       const history = ['served'];
       const apply = proxy.apply.bind(proxy);

@@ -465,3 +465,10 @@ it('shows a maintenance page to all but the listed clients, and does not count i
   expect(await statusOf('/', { from: '127.0.9.1' })).toBe(200);
   expect((await world.proxy.stats(NEVER)).routes).toMatchObject([{ requests: 2, errors: 0 }]);
 });
+
+it('applies other policies to the requests that a route gets only as the default route', async () => {
+  const rules = { policies: [{ path: '/admin', deny: ['127.0.0.0/8'] }], defaultPolicies: [] };
+  await world.apply([route('auto', backendOf(await world.backend()), { isDefault: true, ...rules })]);
+  expect((await world.fetch('auto.test/admin')).status).toBe(403);
+  expect((await world.fetch('unknown.test/admin')).status).toBe(200);
+});

@@ -5,7 +5,8 @@ import { isWithin, policyPathOf } from '../../../../../protocol/traffic/route-po
 import { formatRoute } from '../../../../../protocol/traffic/route-syntax.ts';
 import { MAIN } from '../../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
-import { appPathOf } from '../../../../traffic/ingress/core/bypasses.ts';
+import { appPathOf, policiesOf } from '../../../../traffic/ingress/core/access-rules.ts';
+import { nameRulesOf } from '../../../../traffic/ingress/core/automatic-names.ts';
 import { nameOf } from '../../../../traffic/ingress/core/route-table.ts';
 import { ingressSettingsRecord } from '../../../../traffic/ingress/records.ts';
 import { networkRecords } from '../../../../traffic/network/records.ts';
@@ -19,7 +20,6 @@ import { weakenedRules } from './weakened-rules.ts';
 
 const loosened = { kind: 'access-loosened', needsConfirmation: false, blocksPush: true } as const;
 
-const policiesOf = (route: RouteRecord): readonly RoutePolicy[] => route.options?.policies ?? [];
 const routesOf = (apps: Sides['before']) => [...apps.values()].flatMap(({ routes }) => routes);
 const covering = (policies: readonly RoutePolicy[], path: string) =>
   policies.filter((policy) => isWithin(path.toLowerCase(), policyPathOf(policy)));
@@ -96,6 +96,9 @@ function entrancesOf(view: CatalogView, { app: { name: app }, routes, version }:
     // The clients of an internal route can connect to the container anyway.
     if (route.internal) return [];
     const { fallback } = route.options ?? {};
+    // An automatic name that only follows the named routes admits nobody whom they refuse.
+    const isOwnWay = route.default || fallback || policiesOf(route).some(hasAccessRule);
+    if (!isOwnWay && nameRulesOf(route, routes)) return [];
     const policies = policiesOf(route).map((policy) => ({ ...policy, path: appPathOf(route, policy) }));
     const entrance = { app, address: formatRoute(route), port: route.targetPort, path: appPathOf(route), policies };
     return fallback && 'app' in fallback ? [entrance, { ...entrance, ...fallback }] : entrance;
