@@ -234,8 +234,12 @@ it("adds, edits and deletes a policy, warns about a bypass, and never overwrites
   await submit('Add policy');
   const rules = { forwardAuth: { app: 'web', port: 9091 }, responseHeaders: { 'X-Frame-Options': 'DENY' } };
   expect(policies()).toEqual([{ path: '/admin', allow: ['10.0.0.0/8'], ...rules }, other]);
-  await page.getByText('the route 8080 reaches port 8080 of shop/web').waitFor();
+  mesh.world.do({ kind: 'route.put', stack: 'shop', app: 'web', protocol: 'tcp', port: 18_080, targetPort: 8080 });
   await visit('network');
+  await page.getByText('the route tcp/18080:8080 reaches port 8080 of shop/web').waitFor();
+  await button('Close the ways around shop.example.com:8080').click();
+  await submit('Protect or remove them');
+  await page.getByText('An access policy can be bypassed').waitFor({ state: 'detached' });
   await expect.poll(() => row('shop.example.com:8080').innerText()).toMatch(/partly protected\s+partly in maintenance/);
 
   await visit(aRoute(mesh));
