@@ -25,7 +25,7 @@ const Request = Type.Object({
   /** The addresses whose requests in flight are counted. */
   addresses: Type.Array(Ipv4, { maxItems: limits.containersPerHost }),
   /** Those of them whose open connections count too. */
-  connected: Type.Array(Ipv4, { maxItems: limits.containersPerHost }),
+  connected: Type.Optional(Type.Array(Ipv4, { maxItems: limits.containersPerHost })),
 });
 type Request = Type.Static<typeof Request>;
 const Response = Type.Object({ inFlight: Type.Integer({ minimum: 0 }) });
@@ -71,7 +71,7 @@ export class Withdrawals {
   constructor(deps: WithdrawalsDeps) {
     this.#deps = deps;
     deps.calls.serve(withdrawCall, (request, { from }) => this.#confirm(from, request), {
-      allowWorker: ({ addresses, connected }, from) => {
+      allowWorker: ({ addresses, connected = [] }, from) => {
         const subnet = deps.subnets.heldBy(from)?.subnet;
         return [...addresses, ...connected].every((address) => subnet !== undefined && contains(subnet, address));
       },
@@ -117,7 +117,7 @@ export class Withdrawals {
     return (await this.#deps.calls.tryCall(hostId, withdrawCall, request))?.inFlight ?? 0;
   }
 
-  async #confirm(from: HostId, { containerIds, addresses, connected }: Request): Promise<Response> {
+  async #confirm(from: HostId, { containerIds, addresses, connected = [] }: Request): Promise<Response> {
     const { controller } = this.#deps;
     if (controller.applied === undefined) return { inFlight: 0 };
     const stopping = new Set(containerIds);
