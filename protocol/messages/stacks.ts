@@ -123,6 +123,9 @@ export const stacks = {
   'stacks.peers-in-turn':
     '{apps} seem to form a cluster, so they are replaced one at a time. Each waits until the last is up again, and a failure stops the deploy.',
   'stacks.peers-first': 'Peers that are not up start first: {names}. Then Shoal replaces {apps}.',
+  'stacks.requests-wait': 'HTTP requests to {name} wait up to {seconds} s for its new container.',
+  'stacks.requests-wait-for-volume':
+    'HTTP requests to {name} wait up to {seconds} s for its new container. If two of its containers can safely write at once, as to a folder of uploads, set x-shoal.multiWriter on its volumes to avoid the wait.',
   'stacks.stops-first': '{name} stops first and is down until its replacement is ready, because {reason}.',
   'stacks.replicas-stop-first':
     'The replicas of {name} stop before their replacements start, {max} at a time, because {reason}.',

@@ -93,6 +93,8 @@ export interface ProxyRoute {
   readonly skipReason?: string;
   /** Shortest path first. */
   readonly policies?: readonly ProxyPolicy[];
+  /** If present, they replace `policies` for the requests that it gets only as the default route. */
+  readonly defaultPolicies?: readonly ProxyPolicy[];
   /** Default: off. */
   readonly accessLog?: 'on' | 'with-query';
   /** Routes with the same value share the time that the proxy spends on verifying passwords. */
@@ -101,6 +103,8 @@ export interface ProxyRoute {
   readonly listen?: { readonly address?: string; readonly port: number };
   /** Makes the proxy count requests for `unit`. While `isHeld`, they wait, within the share of `team`. */
   readonly sleep?: Pick<Sleeper, 'unit' | 'team'> & { readonly isHeld: boolean };
+  /** Present while the app's last replica is replaced. Requests wait, within the share of `team`, until it is absent. */
+  readonly gap?: Pick<Sleeper, 'team'>;
   readonly backend: ProxyBackend;
   /** Serves the request when `backend` has no endpoints or all their breakers are open. Without it, open breakers are ignored then. */
   readonly fallback?: { readonly backend: ProxyBackend } | { readonly response: FixedResponse };

@@ -101,6 +101,9 @@ export const stacks = {
   'stacks.peers-in-turn':
     '{apps} 似乎组成一个集群，因此将逐个替换。每个应用都会等待上一个恢复运行，任何失败都会停止部署。',
   'stacks.peers-first': '未在运行的对等应用先启动：{names}。随后 Shoal 再替换 {apps}。',
+  'stacks.requests-wait': '发往 {name} 的 HTTP 请求最多等待 {seconds} 秒，直到新容器就绪。',
+  'stacks.requests-wait-for-volume':
+    '发往 {name} 的 HTTP 请求最多等待 {seconds} 秒，直到新容器就绪。如果它的两个容器可以安全地同时写入（例如上传目录），请为其卷设置 x-shoal.multiWriter 以避免等待。',
   'stacks.stops-first': '{name} 会先停止，在替代容器就绪前不可用，因为{reason}。',
   'stacks.replicas-stop-first': '{name} 的副本会在替代容器启动前停止，每次 {max} 个，因为{reason}。',
   'stacks.starts-stopped': '{name} 有已停止的容器。它们会被替换，新容器将会启动。',
