@@ -75,7 +75,6 @@ async function deployApp(
   const { stack, scope } = step;
   const { change } = appOf(step.operation, name);
   const mayBegin = scope.hasBegun || (await awaitDependencies(step, changes, app));
-  if (scope.attempt > 1) await awaitOtherStarts(step);
   // The begin is recorded first, so that a revert also covers a deploy whose response was lost.
   if (!mayBegin || !(await beginInTurn(step, changes, name))) {
     scope.summary = { message: msg('stacks.not-started'), isSkipped: true };

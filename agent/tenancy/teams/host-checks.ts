@@ -2,6 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { isInCluster } from '../../../protocol/foundation/private-cluster.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
@@ -59,17 +60,30 @@ interface StartDeps extends Pick<CatalogServices, 'steward'>, Pick<HostsServices
   readonly clock: Clock;
 }
 
+/** Lists the containers that a command starts or restarts. */
+function containersStartedBy({ hostsApi }: StartDeps, command: Command): readonly Container[] {
+  if (command.kind === 'stack.start' || command.kind === 'stack.restart')
+    return hostsApi
+      .containers({ stack: command.stack })
+      .filter(({ app }) => command.groups.some((group) => group.includes(app)))
+      .filter(({ wanted }) => command.kind === 'stack.restart' || wanted === 'stopped');
+  if (command.kind !== 'container.power' || (command.action !== 'start' && command.action !== 'restart')) return [];
+  const container = hostsApi.container(command.containerId);
+  return container?.stack === command.stack && container.app === command.app ? [container] : [];
+}
+
 /**
- * Checks the start or restart of one container like a deploy of its version. That writes no record, so the isolation guard does not see it.
+ * Checks the start or restart of a container like a deploy of its version. That writes no record, so the isolation guard does not see it.
+ * The containers of a stack are checked before its operation begins, so that a mesh admin can be asked.
  *
  * @throws ShoalError forbidden, approval-required
  */
 export async function checkContainerStart(deps: StartDeps, command: Command, actor: Actor): Promise<void> {
-  if (command.kind !== 'container.power' || (command.action !== 'start' && command.action !== 'restart')) return;
-  const { records, hostsApi, steward, clock } = deps;
-  const container = hostsApi.container(command.containerId);
-  if (container?.stack !== command.stack || container.app !== command.app) return;
-  const gains = startOf(records, container, container).map((gain): Gain => ({ ...gain, isExisting: true }));
+  const { records, steward, clock } = deps;
+  const gains = containersStartedBy(deps, command)
+    .flatMap((container) => startOf(records, container, container))
+    .map((gain): Gain => ({ ...gain, isExisting: true }));
+  if (gains.length === 0) return;
   const approvals = checkNeeds({ before: records, after: records }, gains, { actor, nowMs: clock.nowMs() });
   if (!Array.isArray(approvals))
     throw new ShoalError(approvals.code, approvals.codedDetail, { fieldErrors: approvals.fieldErrors });

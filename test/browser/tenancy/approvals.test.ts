@@ -135,7 +135,7 @@ it('asks on top of another dialog, and once for each stack of an action', async 
   await dialog.getByRole('button', { name: 'Restart' }).click();
   await question.waitFor();
   await page.keyboard.press('Escape');
-  await expect.poll(() => dialog.getByText('Not approved').count()).toBe(2);
+  await expect.poll(() => dialog.getByText('Not approved').count()).toBe(1);
   expect([await question.count(), approvals()]).toEqual([0, []]);
 
   await visit('apps?selector=tier%3Dweb');
