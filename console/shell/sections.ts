@@ -55,8 +55,8 @@ const sections: readonly Section[] = [
   {
     id: 'apps',
     pages: [
-      page('apps', 'nav.apps'),
       page('stacks', 'nav.stacks'),
+      page('apps', 'nav.apps'),
       page('apps/secrets', 'secret.many', meshRoleOr('secret.set')),
     ],
     others: ['deploy', 'deploy-stack', 'templates', 'containers'],

@@ -103,6 +103,29 @@ const texts = {
   withApps: { en: 'All, with the apps of the stack', zh: '全部，包括堆栈的应用' },
   table: { en: 'Table', zh: '表' },
   tableHint: { en: 'Such as orders or sales.Orders. Case matters.', zh: '例如 orders 或 sales.Orders，区分大小写。' },
+  chooseTable: { en: 'Choose a table', zh: '选择表' },
+  otherTable: { en: 'Another table…', zh: '其他表…' },
+  tableName: { en: 'Table name', zh: '表名' },
+  tableMissing: { en: '{name} (missing now)', zh: '{name}（现已不存在）' },
+  restoreFile: { en: 'Restore a file', zh: '恢复文件' },
+  overwrite: { en: 'Overwrite', zh: '覆盖' },
+  fileSource: { en: 'In volume {volume}, from the backup of {time}', zh: '位于卷 {volume}，来自 {time} 的备份' },
+  fileCreated: {
+    en: 'This file does not exist now, so nothing is overwritten',
+    zh: '此文件现在不存在，因此不会覆盖任何内容',
+  },
+  fileReplaced: {
+    en: 'Overwrites the current file ({size}). You cannot undo this',
+    zh: '将覆盖当前文件（{size}），且无法撤销',
+  },
+  fileKeepsRunning: {
+    en: 'The apps keep running, and no other file changes.',
+    zh: '应用会继续运行，其他文件不会改变。',
+  },
+  fileKeptOpen: {
+    en: 'The apps keep running, and no other file changes. If an app keeps this file open, as with SQLite, stop it first.',
+    zh: '应用会继续运行，其他文件不会改变。如果应用一直打开着此文件（例如 SQLite），请先停止该应用。',
+  },
   tableCreated: {
     en: '{name} does not exist in {database}, and is created.',
     zh: '{database} 中没有 {name}，将创建它。',

@@ -182,6 +182,7 @@ interface Schemas {
   Repository: Static<typeof import('../schemas/images/registry-storage.ts').Repository>;
   RepositoryChange: Static<typeof import('../schemas/images/image-requests.ts').RepositoryChange>;
   RestartRequest: Static<typeof import('../schemas/workloads/app.ts').RestartRequest>;
+  RestorableTables: Static<typeof import('../schemas/data/backups/restore.ts').RestorableTables>;
   RestorePlan: Static<typeof import('../schemas/data/backups/restore.ts').RestorePlan>;
   RestoreProgress: Static<typeof import('../schemas/data/backups/mesh-restore.ts').RestoreProgress>;
   RestoreRequest: Static<typeof import('../schemas/data/backups/restore.ts').RestoreRequest>;
@@ -1050,7 +1051,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled' | 'superseded'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'adoption-finish' | 'adoption-undo' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-adopt' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-repair' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-adopt' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-switch' | 'volume-seed' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled' | 'superseded'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'adoption-finish' | 'adoption-undo' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-adopt' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-repair' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-adopt' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-switch' | 'volume-seed' | 'volume-file-restore' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1073,6 +1074,10 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string; prefix?: string; base?: boolean; replicated?: boolean }; body?: never };
     response: { items: Array<Schemas['Repository']>; nextCursor?: string };
     item: Schemas['Repository'];
+  };
+  listRestorableTables: {
+    request: { params: { stack: string | number }; query?: { database?: string; backup?: string; at?: string }; body?: never };
+    response: Schemas['RestorableTables'];
   };
   listRoutes: {
     request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; failing?: boolean; ports?: boolean; stats?: boolean }; body?: never };
@@ -1875,6 +1880,7 @@ export const routes = {
   listQuotas: { method: 'GET', path: '/v1/quotas' },
   listReleases: { method: 'GET', path: '/v1/releases' },
   listRepositories: { method: 'GET', path: '/v1/repositories' },
+  listRestorableTables: { method: 'GET', path: '/v1/stacks/{stack}/restore/tables' },
   listRoutes: { method: 'GET', path: '/v1/routes' },
   listRuns: { method: 'GET', path: '/v1/runs' },
   listSecrets: { method: 'GET', path: '/v1/secrets' },

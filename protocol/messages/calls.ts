@@ -86,6 +86,8 @@ export const calls = {
   'calls.restores.confirm-stop': 'checking that the apps have stopped',
   'calls.restores.discard': 'deleting the new copies',
   'calls.restores.fill': 'filling the volumes',
+  'calls.restores.copy-file': 'copying the file',
+  'calls.restores.measure-file': 'looking for the current file',
   'calls.recovery.addresses': 'looking up the addresses of a host',
   'calls.recovery.catalog': 'sending the catalog',
   'calls.recovery.duplicate': 'recording a cloned host',

@@ -38,4 +38,5 @@ export const operationKinds = {
   'operation-kinds.volume-reset': 'reset of volume {volume}',
   'operation-kinds.volume-switch': 'switch of volume {volume} to its old copy on {host}',
   'operation-kinds.volume-seed': 'copy of a directory to volume {volume}',
+  'operation-kinds.volume-file-restore': 'restore of a file of volume {volume}',
 } as const satisfies Record<`operation-kinds.${SequentialKind}`, string>;

@@ -80,6 +80,21 @@ export const restores = {
     'The data is from deploy {number}, but the stack runs other code. To get that code too, restore the whole stack.',
   'restores.jobs-left-out': 'These jobs are not restored, because that would run them again: {names}.',
   'restores.newer-apps': 'These apps are newer than the backup, and start again unchanged: {names}.',
+  'restores.which-volume': 'Choose the volume of the file with shoal restore --only: {names}.',
+  'restores.no-file-volume':
+    'Backup {backup} has no volume whose files can be restored. A database is restored as a whole, or one table at a time.',
+  'restores.not-one-file':
+    '/{path} is not a regular file in this backup. Choose one file, or restore the whole volume.',
+  'restores.no-live-volume':
+    'Volume {volume} has no data on a host now, so one file cannot be put back. Restore the whole volume instead.',
+  'restores.not-a-folder-now':
+    '/{path} is now a file or a link, and no longer a folder. Rename or delete it, then try again.',
+  'restores.not-a-file-now':
+    '/{path} is now a folder or a link, and no longer a file. Rename or delete it, then try again.',
+  'restores.file-exists':
+    '/{path} exists, so nothing was changed. To overwrite it, review the plan again and confirm it (in the API: replaceFile).',
+  'restores.file-restored': '/{path} restored',
+  'restores.event-file': 'Restore of a file of volume {volume} requested',
   'restores.not-with': '{flags} cannot be used with {other}. Remove one of them.',
   'restores.needs-as': '{flags} can be used only for a fork. Add --as NAME.',
   'restores.into-needs-one': '--into takes the data of one volume. Select it with --only.',

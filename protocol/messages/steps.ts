@@ -39,6 +39,7 @@ export const steps = {
   'steps.create-credentials': 'Create the credentials of the replicas',
   'steps.create-key': 'Create a key, and send it to the members',
   'steps.copy-table': 'Copy the table into the live database',
+  'steps.copy-file': 'Copy the file into the live volume',
   'steps.copy-stack': 'Copy the secrets, data and databases',
   'steps.create-volume': 'Create volume {name}',
   'steps.delete-app': 'Delete app {name}',

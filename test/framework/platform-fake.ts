@@ -191,6 +191,7 @@ export class FakePlatform implements Platform {
       takenAt: new Date(0).toISOString(),
     }),
     command: async (stack) => ({ kind: 'backup.restore', stack, volumes: [] }),
+    tables: async () => ({ items: [] }),
   };
   whatIf: Platform['whatIf'] = async ({ host }) => ({
     computedAt: new Date(0).toISOString(),

@@ -6,11 +6,13 @@ export const isTableTask = (command: readonly string[]): boolean => /^\w+-table$
 /** Imitates the scripts of a table restore. The table is the file `table`, with one row for each character. `dropped` means that there is none. */
 export function tableTask(command: readonly string[], files: Map<string, string>): Exec {
   const [task, , , , kept] = command.slice(-5);
-  assert(/^(probe|dump|load)-table$/.test(task ?? ''), `the simulated PostgreSQL does not know ${task}`);
+  assert(/^(list|probe|dump|load)-table$/.test(task ?? ''), `the simulated PostgreSQL does not know ${task}`);
   const ended = Promise.withResolvers<void>();
   let [input, exitCode] = ['', 0];
   function answer(): string {
     const rows = files.get('table') ?? '';
+    if (task === 'list-table')
+      return JSON.stringify([['sales', 'Users'], ...(rows === 'dropped' ? [] : [['public', 'orders']])]);
     if (task === 'probe-table') return rows === 'dropped' ? '"missing"' : '"table"';
     if (task === 'dump-table') return `${rows};`;
     if (!input.endsWith(';') || (rows !== 'dropped' && !kept)) exitCode = 3;

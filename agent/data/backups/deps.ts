@@ -5,9 +5,11 @@ import type { BackupTargetRecord, Repository } from '../../../protocol/schemas/d
 import type { AccessServices } from '../../foundation/access/index.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { type Row, RowsRefusedError } from '../../foundation/catalog/draft-rows.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { MeshKey } from '../../foundation/keys/key-ring.ts';
 import type { PrivateBlobs } from '../../images/blobs/private-blobs.ts';
 import type { VolumesModuleDeps, VolumesServices } from '../../storage/volumes/index.ts';
+import type { DatabasesServices } from '../databases/index.ts';
 import type { Places } from './places/place.ts';
 import { targetRecords } from './places/records.ts';
 import type { Restic } from './places/restic/restic.ts';
@@ -19,6 +21,8 @@ const WRITES_MAX = 8;
 
 export type BackupsModuleDeps = VolumesModuleDeps &
   VolumesServices &
+  HostsServices &
+  DatabasesServices &
   AccessServices & {
     readonly places: Places;
     readonly restic: Restic;

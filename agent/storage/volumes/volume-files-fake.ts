@@ -1,10 +1,11 @@
+import { posix } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { packTar } from '../../../protocol/archives/pack-tar.ts';
 import { unpackTar } from '../../../protocol/archives/unpack-tar.ts';
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import type { SeedEntry } from '../../../protocol/schemas/storage/seed.ts';
-import { hashSeed, itemsOfTexts, unpackSeed } from '../../../protocol/storage/seed-archive.ts';
+import { hashSeed, itemsOfTexts } from '../../../protocol/storage/seed-archive.ts';
 import type { FakeEngine } from '../../foundation/docker/engine-fake.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { pause } from '../../foundation/lib/pause.ts';
@@ -204,8 +205,11 @@ export class FakeVolumeFiles implements VolumeFiles {
   ): Promise<void> {
     const files = this.#files(volume, signal);
     for (const path of files.keys()) if (removed.some((each) => `${path}/`.startsWith(`${each}/`))) files.delete(path);
-    for await (const { entry, body } of unpackSeed(archive))
-      if (entry.kind === 'file') files.set(entry.path, Buffer.concat(await Array.fromAsync(body)).toString());
+    for await (const { header, body } of unpackTar(archive)) {
+      const path = posix.normalize(header.name);
+      if (header.type === 'file') files.set(path, Buffer.concat(await Array.fromAsync(body)).toString());
+      if (header.type === 'link') files.set(path, files.get(posix.normalize(header.linkname)) ?? '');
+    }
   }
 
   async inspect(volume: string, sizesByPath: ReadonlyMap<string, unknown>, signal: AbortSignal): Promise<SeedEntry[]> {

@@ -44,6 +44,7 @@ export const sequentialKinds = [
   'volume-reset',
   'volume-switch',
   'volume-seed',
+  'volume-file-restore',
 ] as const;
 export type SequentialKind = (typeof sequentialKinds)[number];
 

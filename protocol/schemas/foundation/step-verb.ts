@@ -30,6 +30,7 @@ export type StepVerb =
   | 'copy-data'
   | 'copy-live'
   | 'copy-stack'
+  | 'copy-file'
   | 'copy-table'
   | 'create-credentials'
   | 'create-key'

@@ -143,8 +143,7 @@ const dropTable: Step = async (site, reader) => {
 
   assert.match(await reader.next('--table products', [], { TIME }), /2 rows restored/);
   assert.deepEqual(await dataOf(site), { orders, products: ['anchor', 'buoy'], logo: 'broken' });
-  await reader.next('backup get', [], { yesterday: brokenAt });
-  await reader.next('container cp');
+  await reader.next('--file /logo.svg', confirming('store'), { yesterday: brokenAt });
   assert.equal(await logoOf(site), LOGO);
 };
 

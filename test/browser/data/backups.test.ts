@@ -84,6 +84,28 @@ it('backs up a stack, and gets one file back', async () => {
   expect(await readFile(await download('Download'), 'utf8')).toBe('paid');
 });
 
+it('puts a file back, and says what that overwrites', async () => {
+  data().set('orders/1.txt', 'damaged');
+  await action('Restore').click();
+  await shows('Overwrites the current file (7 B)');
+  await expectAccessible('the restore of a changed file');
+  await action('Back').click();
+  data().delete('orders/1.txt');
+  await action('Restore').click();
+  await shows('nothing is overwritten');
+  await run('Restore');
+  expect(Object.fromEntries(data())).toEqual({ 'orders/1.txt': 'paid' });
+  await expectAccessible('the restored file');
+
+  data().set('orders/1.txt', 'damaged');
+  await visit('stacks/shop/data');
+  await chooseAction(page, 'Browse files');
+  await action('orders/').click();
+  await action('Restore').click();
+  await run('Overwrite');
+  expect(data().get('orders/1.txt')).toBe('paid');
+});
+
 it('schedules drills, and proves a backup', async () => {
   await visit('stacks/shop/data');
   await button('Schedule').click();

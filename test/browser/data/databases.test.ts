@@ -7,6 +7,7 @@ import { brokenRules, openBrowser, openPage, signIn } from '../../framework/brow
 import { answerRoutine } from '../../framework/database-execs.ts';
 import { databaseImages, watchContainers } from '../../framework/linked-containers.ts';
 import { type ServedMesh, serveMesh } from '../../framework/served-mesh.ts';
+import { isTableTask, tableTask } from '../../framework/table-task.ts';
 import { context } from '../../sim/stacks/deploys/stack-scenario.ts';
 
 /** Takes a database through its life, on an agent with a simulated engine. The tests depend on each other. */
@@ -17,6 +18,7 @@ let containers: ReturnType<typeof watchContainers>;
 let page: Page;
 let errors: string[];
 const commands: string[] = [];
+const tables = new Map([['table', 'abc']]);
 let loaded = '';
 
 beforeAll(async () => {
@@ -26,6 +28,7 @@ beforeAll(async () => {
   const exec = engine.exec.bind(engine);
   // A dump prints one word, a load reads its input, and the shell stays open.
   engine.exec = async (id, request, signal) => {
+    if (isTableTask(request.command)) return tableTask(request.command, tables);
     const routine = answerRoutine(request);
     if (routine !== undefined) return routine;
     commands.push(request.command.join(' '));
@@ -177,6 +180,33 @@ it("opens the engine's client", async () => {
   await button('Open shell').click();
   await page.locator('.xterm').waitFor();
   await expect.poll(() => commands.at(-1)).toContain('exec psql');
+});
+
+it('offers the tables of a backup, and a dropped one first', async () => {
+  await open('stacks/shop/data');
+  await button('Back up now').click();
+  await submit('Back up now');
+  await page.getByRole('heading', { level: 1, name: /succeeded/i }).waitFor({ timeout: 60_000 });
+  tables.set('table', 'dropped');
+  await open('stacks/shop/data');
+  await page
+    .getByRole('row', { name: /Manual/ })
+    .getByRole('button', { name: 'Restore', exact: true })
+    .click();
+  await dialog().getByRole('combobox').first().selectOption('table');
+  await field('Table').selectOption({ label: 'Another table…' });
+  await field('Table name').waitFor();
+  await field('Table').selectOption('orders');
+  expect(await field('Table').getByRole('option').allTextContents()).toEqual([
+    'Choose a table',
+    'orders (missing now)',
+    'sales.Users',
+    'Another table…',
+  ]);
+  await check('the list of tables');
+  await dialog().locator('button[type=submit]').click();
+  await shows('"public"."orders"');
+  await submit('Cancel');
 });
 
 it('downloads a dump, imports one, and upgrades', async () => {

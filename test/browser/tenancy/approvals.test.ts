@@ -1,3 +1,4 @@
+import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
@@ -206,4 +207,61 @@ it('leads from a refused undelete to the app that must be undeployed', async () 
   await act('Undelete');
   await expect.poll(() => platform.stacks.list().some(({ name, bin }) => name === 'shop' && !bin)).toBe(true);
   expect(errors).toEqual([]);
+});
+
+it('shares a stack with a new team, and picks members from the users whom the admin may see', async () => {
+  await using site = await openConsole();
+  const { page, platform, run, served } = site;
+  const field = (on: Page, label: string) => on.getByRole('dialog').getByLabel(label, { exact: true });
+  const options = (on: Page, label: string) => field(on, label).getByRole('option').allTextContents();
+  const click = (on: Page, name: string) => on.getByRole('button', { name, exact: true }).click();
+  async function join(name: string): Promise<Page> {
+    const { token, secretHash } = platform.users.newSecret();
+    await run({ kind: 'invitation.create', role: 'member', secretHash });
+    const { page: own } = await openPage(site.browser);
+    await own.goto(`${served.url}/#/invite/${token}`);
+    await own.getByLabel('User name or e-mail').fill(name);
+    for (const label of ['New password', 'Repeat the password'])
+      await own.getByLabel(label, { exact: true }).fill('a long password');
+    await click(own, 'Create your account');
+    await own.getByRole('navigation', { name: 'Main navigation' }).waitFor();
+    return own;
+  }
+  const ann = await join('ann');
+  for (const name of ['bob', 'eve']) await (await join(name)).close();
+
+  await page.getByRole('navigation', { name: 'Main navigation' }).getByRole('link', { name: 'Apps' }).click();
+  await page.getByRole('table', { name: 'Stacks' }).waitFor();
+  expect(await brokenRules(page, 'the first Apps page')).toEqual([]);
+  await page.getByRole('link', { name: 'shop', exact: true }).click();
+  await page.getByRole('link', { name: 'Team red' }).waitFor();
+  await click(page, 'Share');
+  await field(page, 'Team').selectOption({ label: 'Create a team…' });
+  await field(page, 'Name').fill('red');
+  await page.getByText('This team exists').waitFor();
+  await field(page, 'Name').fill('blue');
+  await field(page, 'ann').check();
+  expect(await brokenRules(page, 'the new team')).toEqual([]);
+  await click(page, 'Create team');
+  await page.getByRole('list', { name: 'What moves' }).waitFor();
+  expect(await brokenRules(page, 'the transfer')).toEqual([]);
+  await click(page, 'Transfer');
+  await page.getByRole('link', { name: 'Team blue' }).click();
+  await page.getByRole('row', { name: 'ann Developer' }).waitFor();
+  await click(page, 'Add member');
+  await expect.poll(() => options(page, 'User')).toEqual(['Choose a user', 'bob', 'eve']);
+  await field(page, 'User').selectOption('bob');
+  await click(page, 'Save');
+  await page.getByRole('row', { name: 'bob Developer' }).waitFor();
+
+  await run({ kind: 'membership.put', team: 'red', user: 'ann', role: 'admin' });
+  await ann.goto(`${served.url}/#/teams/red`);
+  await click(ann, 'Add member');
+  await expect.poll(() => options(ann, 'User')).toEqual(['Choose a user', 'bob', 'Another user…']);
+  await field(ann, 'User').selectOption({ label: 'Another user…' });
+  await field(ann, 'User name').fill('eve');
+  expect(await brokenRules(ann, 'the new member')).toEqual([]);
+  await click(ann, 'Save');
+  await ann.getByRole('row', { name: 'eve invited' }).waitFor();
+  expect(site.errors).toEqual([]);
 });

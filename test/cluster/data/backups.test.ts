@@ -102,6 +102,7 @@ beforeAll(async () => {
   const { exitCode, out, err } = await deploy(CREATE);
   expect(exitCode, out + err).toBe(0);
   await inWeb('echo {} >/mnt/config.json; ln -s /etc /mnt/outside');
+  await inWeb('cd /mnt; mkdir -m 710 private; echo old >private/key; chmod 640 private/key; chown -R 12:34 private');
 }, 600_000);
 afterAll(async () => {
   await writer?.stop();
@@ -133,6 +134,25 @@ describe('a stack with files and a linked PostgreSQL database', { timeout: 300_0
     const { exitCode, out } = await site.attempt(get('/outside/passwd'));
     expect([exitCode === 0, out]).toEqual([false, '']);
   });
+
+  it.for(['mesh', 'nas'])(
+    'puts a file back from %s, with its owner and its folder, and follows no link',
+    async (place) => {
+      const restore = (flags = '') => `shoal restore shop --file /private/key --from ${place} ${flags}`;
+      const state = () =>
+        inWeb('cd /mnt; stat -c "%n %a %u:%g %h" private/key; stat -c "%a %u" private; cat private/key; ls -A');
+      const saved = await state();
+      await inWeb('echo newer >/mnt/private/key; chown 0 /mnt/private/key');
+      expect((await site.attempt(restore())).exitCode).not.toBe(0);
+      await site.run(restore('--yes'), 'h3');
+      expect(await state()).toBe(saved);
+      await inWeb('rm -r /mnt/private; ln -s uploads /mnt/private');
+      expect((await site.attempt(restore('--yes'))).err).toContain('no longer a folder');
+      await inWeb('rm /mnt/private');
+      await site.run(restore());
+      expect(await state()).toBe(saved);
+    },
+  );
 
   it('is restored to one instant, and the restore can be undone', async () => {
     const before = [await rows(), await files()];

@@ -234,6 +234,15 @@ export const backupActions: Readonly<Record<string, Action>> = {
     const { request } = await planRestore(turn.client, stack, { backup: id, table: 'prices', replaceTable: true });
     return { command: `restore ${stack} --backup ${id} --table prices`, request };
   }),
+  // It is not confirmed, so the ledger must find every row afterwards.
+  'restore-file': sends('restoreStack', { ...backups, weight: 0.5 }, async (turn) => {
+    const backup = await chooseBackup(turn, ({ volumes }) => volumes.some(({ name }) => name === 'data'));
+    if (backup === undefined) return;
+    const { stack, id } = backup;
+    const { request, plan } = await planRestore(turn.client, stack, { backup: id, only: ['data'], file: ROWS_PATH });
+    if (plan?.file?.replacedBytes === undefined) return;
+    return { command: `restore ${stack} --backup ${id} --only data --file ${ROWS_PATH}`, request };
+  }),
   drill: sends('restoreStack', { ...backups, weight: 1 }, async (turn) => {
     const { stack } = (await chooseBackup(turn, ({ deploy }) => deploy !== undefined)) ?? {};
     if (stack === undefined) return;

@@ -2,7 +2,7 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { quotedTableName } from '../../../agent/data/backups/restore/core/tables.ts';
+import { quotedTableName, shortTableName } from '../../../agent/data/backups/restore/core/tables.ts';
 import { tableCommandOf } from '../../../agent/data/backups/restore/table/scripts.ts';
 import { hasProgram } from './local-server.ts';
 
@@ -16,7 +16,7 @@ function run([program = '', ...args]: string[], input = ''): string {
   return stdout.trim();
 }
 const sql = (text: string, database = 'live') => run(['psql', '-XqAt', '-vON_ERROR_STOP=1', database], text);
-const script = (task: 'probe' | 'dump' | 'load', databaseName: string, table: string, kept = '', input = '') =>
+const script = (task: 'list' | 'probe' | 'dump' | 'load', databaseName: string, table: string, kept = '', input = '') =>
   run(tableCommandOf(task, { user: 'owner', databaseName }, quotedTableName(table), kept), input);
 const restore = (table: string, kept = '') =>
   JSON.parse(script('load', 'live', table, kept, script('dump', 'saved', table, kept)));
@@ -70,6 +70,13 @@ describe.runIf(hasProgram('initdb'))('the scripts that restore a table', { tags:
       expect(everything()).toBe(everything('saved'));
     },
   );
+
+  it('lists each table under a name that finds it again', () => {
+    const tables: [string, string][] = JSON.parse(script('list', 'saved', 'unused'));
+    const names = tables.map(([schema, name]) => shortTableName(schema, name));
+    expect(names).toEqual(expect.arrayContaining(['orders', 'Users', 'u*', hostile]));
+    for (const name of names) expect(script('probe', 'saved', name)).toBeOneOf(['"table"', '"other"']);
+  });
 
   it('ignores the defaults that were set for the apps', () => {
     change(

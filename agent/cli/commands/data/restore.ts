@@ -18,7 +18,7 @@ import { type ShortHelp, withShortHelp } from '../../short-help.ts';
 import { printPlan, printPlanAside } from '../../stack/confirm-plan.ts';
 import { pastTimeText } from '../../view/backups.ts';
 import { limitsText } from '../../view/forks.ts';
-import { printable } from '../../view/format.ts';
+import { formatBytes, printable, printableLine } from '../../view/format.ts';
 import { stackUrlLines } from '../../view/stacks.ts';
 import { volumeName } from '../../view/volumes.ts';
 
@@ -34,6 +34,7 @@ interface RestoreFlags extends RunFlags, ConfirmFlags, BackupChoiceFlags, ForkFl
   readonly skip?: string[];
   readonly into?: { readonly stack: string; readonly volume: string };
   readonly table?: string;
+  readonly file?: string;
   readonly host?: string;
   readonly dataOnly?: boolean;
   readonly allowShared?: boolean;
@@ -46,6 +47,7 @@ const HELP: ShortHelp = {
   examples: [
     "shoal restore shop --at '2 hours ago'",
     "shoal restore shop --at '10 minutes ago' --table orders",
+    'shoal restore shop --only uploads --file /logos/acme.png',
     'shoal restore shop --at yesterday --as shop-old --ttl 1d',
   ],
   flags: {
@@ -53,6 +55,7 @@ const HELP: ShortHelp = {
     backup: "Use one of 'shoal backup ls STACK' (default: the latest)",
     only: 'Restore only this volume, database or app',
     table: 'Copy only this table back into the live database',
+    file: 'Put only this file back into the live volume',
     as: 'Restore into a new fork, and leave the stack as it is',
     'data-only': 'Keep the current apps, variables, secrets and routes',
     'dry-run': 'Show what would be lost without restoring',
@@ -74,6 +77,7 @@ function addRestore(program: Command, handle: Handle): void {
     .addOption(repeatable('--skip <name>', 'Leave the data of this volume, database or app as it is'))
     .addOption(option('--into <stack/volume>', 'Put the one volume of --only into this volume', parseVolumeName))
     .option('--table <name>', 'Copy only this [SCHEMA.]TABLE back into the live PostgreSQL database')
+    .option('--file <path>', 'Put only this file back into the live volume. The path starts at the root of the volume')
     .option('--host <host>', 'Host for the data (default: the current host, if it is alive)')
     .option('--data-only', 'Keep the current apps, variables, secrets and routes')
     .option('--allow-shared', 'Also restore the databases that other stacks use')
@@ -96,13 +100,14 @@ async function restore(session: Session, flags: RestoreFlags, [name = '']: reado
   if (plan === undefined) return;
   const consequence = consequenceOf(plan);
   const replaceTable = plan.table?.isReplaced;
+  const replaceFile = plan.file && plan.file.replacedBytes !== undefined;
   const needsConfirmation =
-    (replaceTable ?? flags.as === undefined) || plan.risks?.some((risk) => risk.needsConfirmation);
+    (replaceTable ?? replaceFile ?? flags.as === undefined) || plan.risks?.some((risk) => risk.needsConfirmation);
   if (!needsConfirmation || flags.yes || flags.confirm) session.info(consequence);
   if (needsConfirmation) await confirm(session, flags, stack, consequence);
   // A backup that has finished since the plan must not take the place of the confirmed one.
   const confirmed = { backup: plan.backup, at: plan.at, acceptedRisks: plan.risks?.map(({ id }) => id) };
-  await startRestore(session, flags, stack, { ...request, ...confirmed, replaceTable }, plan);
+  await startRestore(session, flags, stack, { ...request, ...confirmed, replaceTable, replaceFile }, plan);
 }
 
 function requestOf(flags: RestoreFlags): Request {
@@ -120,6 +125,7 @@ function requestOf(flags: RestoreFlags): Request {
     into: into && { stack: into.stack, name: into.volume },
     host,
     table: flags.table,
+    file: flags.file,
     isDataOnly: flags.dataOnly,
     allowShared,
     allowMissing,
@@ -128,8 +134,23 @@ function requestOf(flags: RestoreFlags): Request {
   };
 }
 
+function fileConsequenceOf({ volume, path, sizeBytes, replacedBytes }: NonNullable<RestorePlan['file']>): string {
+  const change = `It changes only ${printableLine(path)} (${formatBytes(sizeBytes)}) in volume ${volume}, and stops no app.`;
+  if (replacedBytes === undefined) return `${change}\nThat file does not exist now, so nothing is overwritten.`;
+  return `${change}\nThat file exists (${formatBytes(replacedBytes)}), and is overwritten. You cannot undo this.`;
+}
+
 /** Says which backup a restore uses, and what is lost by it. */
-function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, table, risks = [] }: RestorePlan): string {
+function consequenceOf({
+  backup,
+  takenAt,
+  volumes,
+  stoppedApps,
+  notices,
+  table,
+  file,
+  risks = [],
+}: RestorePlan): string {
   const named = (isReplaced: boolean) =>
     volumes
       .filter((each) => each.isReplaced === isReplaced && !each.recoveredTo)
@@ -144,6 +165,7 @@ function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, table, 
   const unlessKept = isKept ? ', unless its unreachable host returns' : '';
   const sentences = [
     `This restores backup ${backup} from ${pastTimeText(takenAt)}.`,
+    file && fileConsequenceOf(file),
     table ? `It changes only table ${table.name} of database ${table.database}.` : created && `It fills ${created}.`,
     table?.isReplaced === false && 'That table does not exist now, and is created.',
     table?.isReplaced && 'That table exists: all its rows are replaced, and kept in the schema shoal_replaced.',
@@ -191,7 +213,8 @@ export async function startRestore(
 ): Promise<void> {
   const api = await session.api();
   const response = await api.send('restoreStack', { params: { stack }, body, isTransfer: true });
-  await followOperation(session, flags, response, `stack ${stack} restored`, { extra: { fork: plan?.fork } });
+  const restored = plan?.file ? `file ${printableLine(plan.file.path)}` : `stack ${stack}`;
+  await followOperation(session, flags, response, `${restored} restored`, { extra: { fork: plan?.fork } });
   if (flags.detach || session.options.json || body.as === undefined) return;
   const copy = await api.call('getStack', { params: { stack: body.as } });
   session.lines(stackUrlLines(copy, session.paint));

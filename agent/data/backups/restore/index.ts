@@ -18,12 +18,15 @@ import { stackRecords } from '../../../workloads/apps/records.ts';
 import { tableOperation } from '../drills/core/decisions.ts';
 import { DRILLS_STEWARD_KEY } from '../drills/records.ts';
 import type { RestoresApi } from './api.ts';
+import { startFileRestore } from './core/files.ts';
 import { startRestore } from './core/start-restore.ts';
 import type { RestoreModuleDeps } from './deps.ts';
+import { defineFileRestore } from './file/restore-file.ts';
 import { restoreChunkRecords } from './records.ts';
 import { restoreImage } from './restore-image.ts';
 import { restoreRoutes } from './routes.ts';
 import { defineRestore } from './run-restore.ts';
+import { restorableTables } from './table/list-tables.ts';
 import { defineTableRestore } from './table/restore-table.ts';
 
 /** Each plan reads an archive, and may run restic. */
@@ -57,6 +60,18 @@ const commands = [
     },
     event: ({ stack, table }) => ({ kind: 'backup.restore', message: msg('tables.event', { stack, table }), stack }),
   }),
+  defineCommand('file.restore', {
+    action: 'backup.restore',
+    resource: ({ stack }) => ({ type: 'stack', stack }),
+    stewardKey: ({ stack }) => stewardKeyOf(stack),
+    references: ({ stack, volume }) => [stackRecords.key(stack), volumeRecords.key(stack, volume)],
+    decide: startFileRestore,
+    event: ({ stack, volume }) => ({
+      kind: 'backup.restore',
+      message: msg('restores.event-file', { volume: `${stack}/${volume}` }),
+      stack,
+    }),
+  }),
   defineCommand('image.restore', {
     action: 'image.push',
     resource: ({ repository }) => repositoryResource(repository),
@@ -75,6 +90,7 @@ export const restoreModule = {
   adds: {
     restore: operationKind('restore'),
     restoreTable: operationKind('table-restore'),
+    restoreFile: operationKind('volume-file-restore'),
     restoreImage: commandHandler('image.restore'),
     stackNotRestoring: commandCheck('stack.deploy', 'stack.delete', 'stack.undelete', 'stack.rename'),
     appNotRestoring: commandCheck('app.deploy', 'app.rollback', 'app.restart', 'app.scale', 'app.undeploy'),
@@ -97,6 +113,7 @@ export function createRestoreModule(base: RestoreModuleDeps) {
       using _slot = plans.take(access.tenantOf(context.actor, stack));
       return await (await planner()).restoreCommand(deps, stack, request, context);
     },
+    tables: (stack, source, context) => restorableTables(deps, stack, source, context),
   };
   const checkIsOwn = (command: Command, restore: RestoreRecord | undefined) => {
     if (restore === undefined || deps.senderOf(command)?.id === restore.id) return;
@@ -105,6 +122,7 @@ export function createRestoreModule(base: RestoreModuleDeps) {
   const adds: Implementations<typeof restoreModule.adds> = {
     restore: defineRestore(deps),
     restoreTable: defineTableRestore(deps, restores),
+    restoreFile: defineFileRestore(deps),
     restoreImage: (command, context) => restoreImage(deps, command, context),
     stackNotRestoring: (command) => checkIsOwn(command, runningRestoreOf(records, command.stack)),
     appNotRestoring: (command) => checkIsOwn(command, restoreHolding(records, command.stack, command.app)),

@@ -24,6 +24,7 @@ import {
   selectSaved,
 } from './core/saved-stack.ts';
 import type { RestoreDeps } from './deps.ts';
+import { planFile } from './file/plan-file.ts';
 import { needsOfUpload } from './plan-definition.ts';
 import type { PlannedRestore } from './plan-in-place.ts';
 import { planInPlace } from './plan-in-place.ts';
@@ -38,7 +39,7 @@ const SPARE_BYTES = 1024 ** 3;
 const FORK_ONLY = { secrets: '--secret', lift: '--lift', ttlMs: '--ttl' } as const;
 const IN_PLACE_ONLY = { into: '--into', host: '--host', isDataOnly: '--data-only' } as const;
 const STORED_ONLY = { backup: '--backup', place: '--from', only: '--only', skip: '--skip' } as const;
-const NOT_FOR_TABLES = {
+const WHOLE_VOLUMES_ONLY = {
   as: '--as',
   skip: '--skip',
   allowMissing: '--allow-missing',
@@ -57,8 +58,12 @@ function checkOptions(request: RestoreRequest): void {
     if (flags.length > 0) throw new ShoalError('invalid-request', describe(flags));
   };
   const isNow = request.at === 'now';
+  if (request.file)
+    refuseAny({ ...IN_PLACE_ONLY, ...WHOLE_VOLUMES_ONLY, table: '--table', allowShared: '--allow-shared' }, (flags) =>
+      msg('restores.not-with', { flags, other: '--file' }),
+    );
   if (request.table)
-    refuseAny({ ...IN_PLACE_ONLY, ...NOT_FOR_TABLES }, (flags) =>
+    refuseAny({ ...IN_PLACE_ONLY, ...WHOLE_VOLUMES_ONLY }, (flags) =>
       msg('restores.not-with', { flags, other: '--table' }),
     );
   if (request.as) refuseAny(IN_PLACE_ONLY, (flags) => msg('restores.not-with', { flags, other: '--as' }));
@@ -66,14 +71,8 @@ function checkOptions(request: RestoreRequest): void {
   if (isNow) refuseAny(STORED_ONLY, (flags) => msg('restores.not-with', { flags, other: `--at ${request.at}` }));
 }
 
-/** Reads the backup that a request means, with only the place that it names. @throws ShoalError not-found, and the errors of places */
-async function openBackup(
-  deps: RestoreDeps,
-  stack: string,
-  request: RestoreOptions,
-  context: PlanContext,
-): Promise<SavedStack> {
-  const { records } = deps;
+/** Returns the backup that a request means, with only the place that it names. @throws ShoalError not-found */
+function chooseBackup({ records }: RestoreDeps, stack: string, request: RestoreOptions, context: PlanContext) {
   const { backup: id, place } = request;
   const candidates = id ? [] : candidatesOf(records, backupsOf(records, stack, context.actor), request);
   const found = id ? findBackup(records, { stack, id }, context.actor) : candidates[0];
@@ -93,6 +92,18 @@ async function openBackup(
     volumes: found.volumes.map(narrow),
     ...(found.definition && { definition: narrow(found.definition) }),
   };
+  return { backup, candidates };
+}
+
+/** Reads the backup that a request means. @throws ShoalError not-found, and the errors of places */
+async function openBackup(
+  deps: RestoreDeps,
+  stack: string,
+  request: RestoreOptions,
+  context: PlanContext,
+): Promise<SavedStack> {
+  const { records } = deps;
+  const { backup, candidates } = chooseBackup(deps, stack, request, context);
   const old = backup.definition && (await readDefinition(deps, backup, context.signal));
   const saved = await withReplays(deps, selectSaved(records, backup, old, request), request, context.signal);
   // The fork of a table restore has the same mark, and only one database.
@@ -139,6 +150,7 @@ function forkOptionsOf(name: string, request: RestoreOptions, stored?: StoredSta
 
 /** Plans any restore. It changes nothing. */
 async function prepare(deps: RestoreDeps, stack: string, given: RestoreOptions, context: PlanContext) {
+  if (given.file) return planFile(deps, chooseBackup(deps, stack, given, context).backup, given, context);
   const request = withLatestIfLost(deps, stack, given);
   if (request.table) return planTable(deps, stack, request, context, (fork) => planRestore(deps, stack, fork, context));
   const saved = request.at === 'now' ? undefined : await openBackup(deps, stack, request, context);

@@ -4,8 +4,8 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import { RestorePlan, RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
-import { Name } from '../../../../protocol/schemas/foundation/common.ts';
+import { RestorableTables, RestorePlan, RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
+import { Name, Timestamp } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
@@ -48,6 +48,22 @@ export const restoreRoutes = defineRoutes<RestoresApi & OperationsPlatform>('bac
       const copy = body.isDrill && { as: `${stack.slice(0, 24)}-drill` };
       return platform.restores.plan(stack, { ...copy, ...body }, contextOf(request));
     },
+  });
+
+  api.get(`${path}/tables`, {
+    id: 'listRestorableTables',
+    needs: ['backup.restore', 'stack'],
+    summary: 'List the tables that can be restored',
+    description:
+      'Lists the tables that a PostgreSQL database had when the backup was taken. For a time, or if the backup has no list, it adds those of the live database.',
+    params,
+    query: {
+      database: Type.Optional(Type.String({ maxLength: 256, description: 'One of another stack is `STACK/NAME`.' })),
+      backup: RestoreRequest.properties.backup,
+      at: Type.Optional(Timestamp),
+    },
+    returns: RestorableTables,
+    handle: (request) => platform.restores.tables(request.params.stack, request.query, contextOf(request)),
   });
 
   api.post(path, {

@@ -28,6 +28,7 @@ import {
   type StackBackupPlan,
   type VolumeSet,
 } from '../core/plan-backup.ts';
+import { tablesToRecord } from '../restore/table/list-tables.ts';
 import { scheduleOf } from '../schedules/core/schedules.ts';
 import { type BackupRun, recordFieldsOf } from './backup-run.ts';
 import { BACKUP_MAX_MS, type CopiedVolumes, checkRoomTask, copyVolumesTask, failedCopy } from './copy-tasks.ts';
@@ -72,6 +73,7 @@ export class StackCopier {
   async copy(stacks: readonly string[], onPlan?: () => void): Promise<CopiedStack[]> {
     const { deps, step } = this.#run;
     const stateOf = (plans: readonly StackBackupPlan[]) => plans.map(({ facts }) => facts.fingerprint).join();
+    const tables = await this.#listTables(stacks);
     for (let attempt = 1; ; attempt++) {
       await this.#waitFor(() => this.plan(stacks).flatMap(({ volumes }) => volumes));
       const plans = this.plan(stacks);
@@ -87,9 +89,17 @@ export class StackCopier {
       const mayRecover =
         results.some(({ failed }) => failed.length > 0) && stateOf(this.plan(stacks)) !== stateOf(plans);
       if (!isRenamed && (!mayRecover || attempt >= ATTEMPTS_MAX))
-        return plans.map((plan) => withinLimit(this.#recordOf(plan, results)));
+        return plans.map((plan) => withinLimit(this.#recordOf(plan, results, tables)));
       await step.write(() => dropWrites(results.flatMap((result) => result.volumes)));
     }
+  }
+
+  /** Stopped databases cannot answer, and nobody picks a table from the backup of a fork. */
+  async #listTables(stacks: readonly string[]): Promise<ReadonlyMap<string, string[]>> {
+    const { deps, step, isStopped, cause } = this.#run;
+    if (isStopped || cause === 'fork') return new Map();
+    const lists = await Promise.all(this.plan(stacks).map(({ volumes }) => tablesToRecord(deps, volumes, step)));
+    return new Map(lists.flatMap((list) => [...list]));
   }
 
   /** Returns why a volume cannot be copied now, and how long a backup waits for that to pass. */
@@ -275,7 +285,11 @@ export class StackCopier {
     }
   }
 
-  #recordOf({ facts, unknown, surplus, ...plan }: StackBackupPlan, results: readonly CopiedVolumes[]): CopiedStack {
+  #recordOf(
+    { facts, unknown, surplus, ...plan }: StackBackupPlan,
+    results: readonly CopiedVolumes[],
+    tables: ReadonlyMap<string, string[]>,
+  ): CopiedStack {
     const { deps, only, isDefault, isOfMeshBackup, cause } = this.#run;
     const { records, view } = deps;
     const { stack } = facts;
@@ -308,7 +322,8 @@ export class StackCopier {
       pausedMs: Math.max(0, ...own.map(({ pausedMs }) => pausedMs)),
       volumes: [...planned].flatMap(([key, volume]) => {
         const data = copied.get(key);
-        return data ? { ...data, ...volume } : [];
+        const names = tables.get(key);
+        return data ? { ...data, ...volume, ...(names && { tables: names }) } : [];
       }),
       leftOut: leftOut.filter((each) => !planned.has(keyOfVolume(each))).slice(0, limits.backupVolumes),
     };

@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import type { HostId, OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
+import { fileRestore } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { RestoreRecord } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { HostIdSchema, OperationIdSchema, VolumeName } from '../../../../protocol/schemas/foundation/common.ts';
@@ -61,10 +62,12 @@ const SwitchInput = Type.Object({
   copyIds: Type.Array(CopyId, { maxItems: limits.volumesPerMove }),
 });
 const SeedInput = Type.Object({ ...onVolumes, ...seedCopy });
+const FileRestoreInput = Type.Object({ ...onVolumes, ...fileRestore });
 export type CreateInput = Type.Static<typeof CreateInput>;
 export type MoveInput = Type.Static<typeof MoveInput>;
 export type SwitchInput = Type.Static<typeof SwitchInput>;
 export type SeedInput = Type.Static<typeof SeedInput>;
+export type FileRestoreInput = Type.Static<typeof FileRestoreInput>;
 export type VolumeMove = VolumeOperation<MoveInput>;
 
 export const volumeCreation = onHost(operationType('volume-create', CreateInput));
@@ -73,6 +76,7 @@ export const volumeReset = onHost(operationType('volume-reset', OnVolumes));
 export const volumeFailover = onHost(operationType('volume-failover', FailoverInput));
 export const volumeSwitch = onHost(operationType('volume-switch', SwitchInput));
 export const volumeSeed = onHost(operationType('volume-seed', SeedInput));
+export const volumeFileRestore = onHost(operationType('volume-file-restore', FileRestoreInput));
 
 export const isVolumeOperation = (operation: OperationRecord | undefined): operation is VolumeOperation =>
   operation?.kind.startsWith('volume-') === true;

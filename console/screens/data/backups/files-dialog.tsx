@@ -6,6 +6,7 @@ import { formatBytes } from '../../../../protocol/units.ts';
 import { open } from '../../../api/client.ts';
 import { readWhole, saveFile, TRANSFER_MS } from '../../../api/files.ts';
 import { problemOf, unreachable } from '../../../api/problem.ts';
+import { can } from '../../../store/permissions.ts';
 import { useOnce } from '../../../store/resource.ts';
 import { backupText as text } from '../../../text/backup-text.ts';
 import { t } from '../../../text/text.ts';
@@ -18,6 +19,7 @@ import { asChoices } from '../../workloads/fields/common-rows.tsx';
 import { SourceField, useForm } from './backup-fields.tsx';
 import { timeOf } from './display.tsx';
 import { InfoDialog } from './info-dialog.tsx';
+import { RestoreFileDialog } from './restore-file-dialog.tsx';
 
 const FILES_SHOWN = 200;
 
@@ -27,10 +29,14 @@ interface Props {
   readonly parts: readonly string[];
 }
 
-/** Browses the volumes of a backup, and downloads a file or a folder. */
+/** Browses the volumes of a backup, downloads a file or a folder, and puts a file back. */
 export function FilesDialog({ backup, stack, parts }: Props) {
   const [{ volume, place, folders }, change] = useForm({ volume: parts[0] ?? '', place: '', folders: [] as string[] });
   const [{ isBusy, problem }, setDownload] = useState<{ isBusy?: boolean; problem?: Problem }>({});
+  const [restored, setRestored] = useState<string>();
+  // One file would damage a database.
+  const isPlain = backup.volumes.some((each) => each.stack === stack && each.name === volume && !each.database);
+  const canRestore = isPlain && backup.stack === stack && can('backup.restore');
   const requestOf = (path: readonly string[]) => ({
     params: { backup: backup.id },
     query: { stack, volume, path: `/${path.join('/')}`, place: place || undefined },
@@ -71,16 +77,27 @@ export function FilesDialog({ backup, stack, parts }: Props) {
         type === 'link' || type === 'other' ? (
           text(`type.${type}`)
         ) : (
-          <button
-            type="button"
-            disabled={isBusy}
-            onClick={() => void download([...folders, name], type === 'file' ? { sizeBytes } : undefined)}
-          >
-            {text('download')}
-          </button>
+          <>
+            {type === 'file' && canRestore && (
+              <button type="button" onClick={() => setRestored(`/${[...folders, name].join('/')}`)}>
+                {text('restore')}
+              </button>
+            )}{' '}
+            <button
+              type="button"
+              disabled={isBusy}
+              onClick={() => void download([...folders, name], type === 'file' ? { sizeBytes } : undefined)}
+            >
+              {text('download')}
+            </button>
+          </>
         ),
     },
   ];
+  if (restored !== undefined) {
+    const source = { backup: backup.id, only: [volume], place: place || undefined, file: restored };
+    return <RestoreFileDialog stack={stack} source={source} onBack={() => setRestored(undefined)} />;
+  }
   return (
     <InfoDialog title={text('filesTitle', { time: timeOf(backup.takenAt) })}>
       <div class="form-grid">

@@ -28,6 +28,7 @@ import { QuantityField } from '../../workloads/fields/quantity-field.tsx';
 import { CheckList, DrillFields, SourceField, useForm } from './backup-fields.tsx';
 import { follow, timeOf } from './display.tsx';
 import { blankRestore, isOptionalDuration, partsOf, type RestoreDraft, restoreRequestOf } from './restore-draft.ts';
+import { TableField } from './table-field.tsx';
 
 /** A plan may have to read the backup from a slow target. */
 const timeoutMs = 330_000;
@@ -114,7 +115,7 @@ export function RestoreDialog(props: Props) {
             )}
           </Field>
         )}
-        <RestoreFields {...props} draft={draft} change={change} />
+        <RestoreFields {...props} time={range && new Date(time).toJSON()} draft={draft} change={change} />
       </ActionDialog>
     );
   const isRefused = plan.notices.some(({ level }) => level === 'error');
@@ -143,14 +144,16 @@ export function RestoreDialog(props: Props) {
 }
 
 interface FieldsProps extends Props {
+  /** The time to restore to. It is null while the user's input is incomplete. */
+  readonly time: string | null | undefined;
   readonly draft: RestoreDraft;
   readonly change: (change: Partial<RestoreDraft>) => void;
 }
 
-function RestoreFields({ stack, backup, only, range, isNewest, draft, change }: FieldsProps) {
+function RestoreFields({ stack, backup, only, range, isNewest, time, draft, change }: FieldsProps) {
   const { to, parts, as, ttl } = draft;
   const volumes = useVolumes().value?.map(volumeName) ?? [];
-  const field = (key: 'as' | 'ttl' | 'into' | 'table') => ({
+  const field = (key: 'as' | 'ttl' | 'into') => ({
     value: draft[key],
     onText: (value: string) => change({ [key]: value }),
   });
@@ -165,6 +168,7 @@ function RestoreFields({ stack, backup, only, range, isNewest, draft, change }: 
       to,
       database: to === 'table' ? (databases.find((each) => parts.includes(each)) ?? databases[0] ?? '') : '',
     });
+  const tableSource = { database: draft.database || only?.[0], backup: backup?.id, at: time ?? undefined };
   const destinations = (['stack', 'fork', 'volume', 'table'] as const)
     .filter((value) => value !== 'table' || range || databases.length > 0)
     .map((value) => ({ value, label: text(`to.${value}`) }));
@@ -180,10 +184,16 @@ function RestoreFields({ stack, backup, only, range, isNewest, draft, change }: 
           label={text('onlyDatabase')}
           value={draft.database}
           choices={[...(to === 'fork' ? [{ value: '', label: text('withApps') }] : []), ...asChoices(databases)]}
-          onChoice={(database) => change({ database })}
+          onChoice={(database) => change({ database, table: '' })}
         />
       )}
-      {to === 'table' && <TextField label={text('table')} hint={text('tableHint')} {...field('table')} />}
+      {to === 'table' && (
+        <TableField
+          request={{ params: { stack }, query: tableSource }}
+          value={draft.table}
+          onValue={(table) => change({ table })}
+        />
+      )}
       {backup?.volumes[0] && !draft.database && (
         <CheckList
           label={text('parts')}

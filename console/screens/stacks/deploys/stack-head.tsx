@@ -2,6 +2,7 @@ import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { sitesFirst } from '../../../../protocol/stacks/main-url.ts';
 import { isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stacks/stack-parts.ts';
 import { linkTo } from '../../../store/link.ts';
+import { canReadMesh } from '../../../store/permissions.ts';
 import { forkText } from '../../../text/fork-text.ts';
 import { sourceText } from '../../../text/source-text.ts';
 import { stackPageText } from '../../../text/stack-page-text.ts';
@@ -13,6 +14,7 @@ import { Icon } from '../../../ui/icon.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { PageHead } from '../../../ui/panel.tsx';
 import { StackStatus } from '../../health/overview/workload-card.tsx';
+import { teamOfStack, useTeams } from '../../tenancy/teams/parts.tsx';
 import { ShareDialog } from '../../tenancy/teams/share-dialog.tsx';
 import { canOpen } from '../../traffic/network/display.ts';
 import { DialogButton } from '../builds/dialog-button.tsx';
@@ -56,6 +58,7 @@ export function StackHead({ stack, hasPanel }: Props & { readonly hasPanel: bool
               {url}
             </a>
           )}
+          <TeamFact stack={stack} />
           {fork && <a href={linkTo(['stacks', name, 'settings'])}>{forkText('forkOf', { source: fork.source })}</a>}
           {deploy?.commit && (
             <span>
@@ -85,6 +88,27 @@ export function StackHead({ stack, hasPanel }: Props & { readonly hasPanel: bool
         </>
       }
     />
+  );
+}
+
+/** Names the team of a stack, or of a preview's parent. A mesh without teams shows nothing. */
+function TeamFact({ stack }: Props) {
+  const { value: teams = [] } = useTeams();
+  const team = teamOfStack(teams, stack.preview?.parent ?? stack.name)?.name;
+  const icon = <Icon name="teams" size={14} />;
+  if (team !== undefined)
+    return (
+      <a href={linkTo(['teams', team])}>
+        {icon}
+        {teamText('ofTeam', { team })}
+      </a>
+    );
+  if (teams.length === 0 || !canReadMesh()) return null;
+  return (
+    <span>
+      {icon}
+      {teamText('noTeam')}
+    </span>
   );
 }
 

@@ -6,8 +6,9 @@ import { teamText } from '../../../text/team-text.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
 import { Badge } from '../../../ui/status.tsx';
-import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+import { ChoiceField } from '../../../ui/text-field.tsx';
 import { ConfirmButton, DialogButton, isMeshAdmin, ListPanel, roleIn, type TeamProps } from './parts.tsx';
+import { NewMemberField } from './user-fields.tsx';
 
 export function MembersPanel({ team }: TeamProps) {
   const isAdmin = roleIn(team) === 'admin';
@@ -64,13 +65,8 @@ function MemberDialog({ team, member }: TeamProps & { readonly member?: Membersh
       canSubmit={user !== ''}
       onSubmit={() => call('putTeamMember', { params: { team: team.name, user }, body: { role } })}
     >
-      <TextField
-        label={teamText('user')}
-        hint={member || isMeshAdmin() ? undefined : teamText('inviteHint')}
-        value={user}
-        isReadOnly={member !== undefined}
-        onText={setUser}
-      />
+      {!member && !isMeshAdmin() && <p>{teamText('inviteHint')}</p>}
+      {!member && <NewMemberField team={team} value={user} onUser={setUser} />}
       <ChoiceField
         label={t('role.one')}
         hint={teamText('roleHint')}

@@ -17,6 +17,9 @@ export const useTeams = () => useList('listTeams', { topics: ['members', 'hosts'
 
 export const isMeshAdmin = (): boolean => me.value?.role === 'admin';
 
+export const teamOfStack = (teams: readonly Team[], stack: string): Team | undefined =>
+  teams.find(({ owned }) => owned.some(({ kind, name }) => kind === 'stack' && name === stack));
+
 /** Returns the signed-in user's role in a team. A mesh admin counts as an admin of every team. */
 export const roleIn = ({ members }: Team): TeamRole =>
   isMeshAdmin() ? 'admin' : (members.find(({ user }) => user === me.value?.id)?.role ?? 'guest');

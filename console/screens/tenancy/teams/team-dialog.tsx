@@ -8,6 +8,7 @@ import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import type { TeamProps } from './parts.tsx';
+import { OwnerField } from './user-fields.tsx';
 
 /** Creates a team, or changes its description and owner. */
 export function TeamDialog({ team }: Partial<TeamProps>) {
@@ -36,7 +37,7 @@ export function TeamDialog({ team }: Partial<TeamProps>) {
         onText={setName}
       />
       <TextField label={t('column.description')} value={description} onText={setDescription} />
-      <TextField label={teamText('owner')} hint={teamText('ownerHint')} value={owner} onText={setOwner} />
+      <OwnerField {...(team && { team })} value={owner} onUser={setOwner} />
     </ActionDialog>
   );
 }

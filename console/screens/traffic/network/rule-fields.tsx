@@ -5,7 +5,7 @@ import { PERIODS_MS, periodText, policyText } from '../../../text/policy-text.ts
 import { routeText } from '../../../text/route-text.ts';
 import { t } from '../../../text/text.ts';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
-import { useTeams } from '../../tenancy/teams/parts.tsx';
+import { teamOfStack, useTeams } from '../../tenancy/teams/parts.tsx';
 import { ListField, type RowColumn, Rows } from '../../workloads/fields/rows.tsx';
 import {
   keepsPassword,
@@ -106,9 +106,7 @@ const otherSpelling = (host: string | undefined): string[] =>
 function ForwardAuthFields({ form: { draft, errors, bind, change }, route }: RuleFieldsProps) {
   const { value: apps = [] } = useApps();
   const { value: teams = [] } = useTeams();
-  const teamOf = (stack: string) =>
-    teams.find(({ owned }) => owned.some(({ kind, name }) => kind === 'stack' && name === stack));
-  const ofTeam = apps.filter(({ stack }) => teamOf(stack) === teamOf(route.stack));
+  const ofTeam = apps.filter(({ stack }) => teamOfStack(teams, stack) === teamOfStack(teams, route.stack));
   const names = new Set(['', ...ofTeam.map(({ stack, name }) => `${stack}/${name}`), draft.authApp]);
   return (
     <>

@@ -87,6 +87,8 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.restores.confirm-stop': '检查应用是否已停止',
   'calls.restores.discard': '删除新副本',
   'calls.restores.fill': '填充卷',
+  'calls.restores.copy-file': '复制文件',
+  'calls.restores.measure-file': '查找当前文件',
   'calls.recovery.addresses': '查询主机地址',
   'calls.recovery.catalog': '发送目录',
   'calls.recovery.duplicate': '记录克隆的主机',

@@ -37,4 +37,5 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.volume-reset': '重置卷 {volume}',
   'operation-kinds.volume-switch': '将卷 {volume} 切换到 {host} 上的旧拷贝',
   'operation-kinds.volume-seed': '将目录复制到卷 {volume}',
+  'operation-kinds.volume-file-restore': '恢复卷 {volume} 的一个文件',
 };

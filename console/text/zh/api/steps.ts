@@ -35,6 +35,7 @@ export const steps: Record<keyof typeof english, string> = {
   'steps.create-credentials': '创建副本的凭据',
   'steps.create-key': '创建密钥并发送给成员',
   'steps.copy-table': '将表复制到运行中的数据库',
+  'steps.copy-file': '将文件复制到使用中的卷',
   'steps.copy-stack': '复制密钥、数据和数据库',
   'steps.create-volume': '创建卷 {name}',
   'steps.delete-app': '删除应用 {name}',

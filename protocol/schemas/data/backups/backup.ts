@@ -66,6 +66,8 @@ export const BackedUpVolume = Type.Object({
   copiedAt: Type.Optional(Timestamp),
   /** When the volume was created or last reset. */
   dataSince: Type.Optional(Timestamp),
+  /** The tables of a PostgreSQL database just before the backup, for users to pick from. A long list is cut off. */
+  tables: Type.Optional(Type.Array(Type.String({ maxLength: 256 }))),
   settings: Type.Pick(VolumeRecord, ['sharing', 'multiWriter', 'image', 'createdAt']),
 });
 export type BackedUpVolume = Type.Static<typeof BackedUpVolume>;
@@ -199,6 +201,9 @@ export const BackupFile = Type.Object({
   type: Type.Enum(['file', 'directory', 'link', 'other']),
   sizeBytes: Bytes,
   modifiedAt: Timestamp,
+  mode: Type.Integer({ description: 'The permission bits, such as 420 for `0644`.' }),
+  uid: Type.Integer(),
+  gid: Type.Integer(),
 });
 export type BackupFile = Type.Static<typeof BackupFile>;
 

@@ -7,7 +7,7 @@ import { imagePushFields } from '../../images/image-requests.ts';
 import { deployOptions } from '../../stacks/stack-options.ts';
 import { CopyId } from '../../storage/old-copy.ts';
 import { VolumeRecord } from '../../storage/volume.ts';
-import { TableRestore } from './restore.ts';
+import { fileRestore, TableRestore } from './restore.ts';
 import { BackupId, RestoredData } from './stored-data.ts';
 
 /** One volume that a restore fills. */
@@ -57,5 +57,6 @@ export const restoreCommands = [
   /** `content` has the encrypted changes of a restore in place. */
   command('backup.restore', { stack: Name, ...RestoreInput.properties, content: Type.Optional(Type.String()) }),
   command('table.restore', { stack: Name, ...TableRestore.properties }),
+  command('file.restore', { stack: Name, volume: VolumeName, ...fileRestore }),
   command('image.restore', { ...imagePushFields, backup: Type.Object({ stack: Name, id: BackupId }) }),
 ] as const;

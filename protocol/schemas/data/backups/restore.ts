@@ -10,6 +10,8 @@ import { BackupId, PlaceName } from './stored-data.ts';
 
 const flag = (description: string) => Type.Optional(Type.Boolean({ description }));
 
+const FilePath = Type.String({ minLength: 1, maxLength: 4_096, pattern: '^[^\\u0000]*$' });
+
 export const RestoreRequest = requestBody('RestoreRequest', {
   backup: Type.Optional(Type.String({ ...BackupId, description: 'Default: the latest that has the requested parts.' })),
   at: Type.Optional(
@@ -31,6 +33,13 @@ export const RestoreRequest = requestBody('RestoreRequest', {
     Type.String({ minLength: 1, maxLength: 256, description: 'Copy only `[SCHEMA.]TABLE` into the live PostgreSQL.' }),
   ),
   replaceTable: flag('Replace the rows of `table` if it exists.'),
+  file: Type.Optional(
+    Type.String({
+      ...FilePath,
+      description: 'Put only this file back into the live volume. The path starts at its root.',
+    }),
+  ),
+  replaceFile: flag('Overwrite `file` if it exists.'),
   isDataOnly: flag('Keep the current apps, variables, secrets and routes.'),
   allowShared: flag('Also restore the databases that other stacks use.'),
   allowMissing: flag('Go on without the data that the backup lacks.'),
@@ -51,6 +60,27 @@ export const TableRestore = Type.Object({
   source: Type.Object(RestoreRequest.properties),
 });
 export type TableRestore = Type.Static<typeof TableRestore>;
+
+/** What the restore of a file needs besides its volume. `path` has no leading slash. */
+export const fileRestore = {
+  backup: BackupId,
+  place: Type.Optional(PlaceName),
+  path: FilePath,
+  canReplace: Type.Boolean(),
+};
+
+export const RestorableTables = Type.Object(
+  {
+    items: Type.Array(
+      Type.Object({
+        name: Type.String({ description: 'Send it as `table`.' }),
+        isMissing: Type.Boolean({ description: 'The backup has it, and the live database does not.' }),
+      }),
+    ),
+  },
+  { $id: 'RestorableTables', description: 'A database with hundreds of tables may have more.' },
+);
+export type RestorableTables = Type.Static<typeof RestorableTables>;
 
 export const RestorePlan = Type.Object(
   {
@@ -76,6 +106,18 @@ export const RestorePlan = Type.Object(
     ),
     /** With it, `volumes` has that of the temporary fork. */
     table: Type.Optional(Type.Object({ name: Type.String(), database: Type.String(), isReplaced: Type.Boolean() })),
+    /** With it, `volumes` is empty. */
+    file: Type.Optional(
+      Type.Object({
+        volume: VolumeName,
+        path: Type.String(),
+        sizeBytes: Bytes,
+        modifiedAt: Timestamp,
+        replacedBytes: Type.Optional(
+          Type.Integer({ description: 'The size of the current file, which is overwritten. Absent if there is none.' }),
+        ),
+      }),
+    ),
     stoppedApps: Type.Array(AppName, { description: 'They are stopped while the current data is backed up.' }),
   },
   { $id: 'RestorePlan', description: 'The restore is refused if a notice is an error.' },

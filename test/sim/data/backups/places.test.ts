@@ -195,7 +195,15 @@ it('files are listed and downloaded from either place', () =>
     }
     vi.spyOn(host.restic, 'list').mockImplementationOnce(async function* () {
       for (let index = 0; ; index++)
-        yield { name: String(index), type: 'file', sizeBytes: 0, modifiedAt: '2027-01-01T00:00:00.000Z' };
+        yield {
+          name: String(index),
+          type: 'file',
+          sizeBytes: 0,
+          modifiedAt: '2027-01-01T00:00:00.000Z',
+          mode: 0,
+          uid: 0,
+          gid: 0,
+        };
     });
     const huge = (await ask('files', { place: 'main' })).json();
     expect([huge.isTruncated, huge.items.length]).toEqual([true, limits.listedBackupFiles]);

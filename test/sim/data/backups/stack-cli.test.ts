@@ -85,6 +85,20 @@ it('gets one file back, and undoes a restore with the command that it prints', a
   expect(filesOf(mesh, 'shop/web').get('row')).toBe('b');
 });
 
+it('puts one file back, and says what that overwrites', async () => {
+  const files = filesOf(mesh, 'shop/web');
+  files.set('logo', 'old');
+  await cli('backup create shop');
+  files.set('logo', 'newer');
+  const command = 'restore shop --only data --file /logo';
+  expect(await cli(`${command} --dry-run`)).toContain('That file exists (5 B), and is overwritten');
+  expect(await cli(`${command} --yes`)).toContain('file /logo restored');
+  expect(files.get('logo')).toBe('old');
+  files.delete('logo');
+  expect(await cli(command)).toContain('nothing is overwritten');
+  expect(files.get('logo')).toBe('old');
+});
+
 it('exports a volume as a tar file, and imports it into a fork and a new stack', async () => {
   const before = await cli('backup ls shop -q');
   await cli(`volume export shop/data -o ${folder}/data.tar.gz`);

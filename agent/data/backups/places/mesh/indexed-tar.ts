@@ -45,7 +45,8 @@ export class IndexedTar {
       const modifiedAt = new Date(entry.mtimeMs).toISOString();
       // A slice of a string would keep the whole path in memory.
       const copy = Buffer.from(name || posix.basename(path)).toString();
-      yield { name: copy, type, sizeBytes: type === 'file' ? entry.size : 0, modifiedAt };
+      const access = { mode: deeper === undefined ? entry.mode & 0o777 : 0o755, uid: entry.uid, gid: entry.gid };
+      yield { name: copy, type, sizeBytes: type === 'file' ? entry.size : 0, modifiedAt, ...access };
     }
     if (!isFound) throw noFile(path);
   }

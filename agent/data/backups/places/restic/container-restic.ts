@@ -39,6 +39,9 @@ const Node = Type.Object({
   type: Type.String(),
   size: Type.Optional(Type.Integer({ minimum: 0 })),
   mtime: Type.String(),
+  mode: Type.Optional(Type.Integer({ minimum: 0 })),
+  uid: Type.Optional(Type.Integer({ minimum: 0 })),
+  gid: Type.Optional(Type.Integer({ minimum: 0 })),
 });
 const nodeTypes: Partial<Record<string, BackupFile['type']>> = { file: 'file', dir: 'directory', symlink: 'link' };
 const Status = Type.Object({ message_type: Type.Literal('status'), bytes_done: Type.Integer() });
@@ -144,7 +147,8 @@ export class ContainerRestic implements Restic {
       hasSnapshot ||= node !== undefined;
       if (!Value.Check(Node, node) || !node.path.startsWith(path)) continue;
       const modifiedAt = new Date(Date.parse(node.mtime) || 0).toISOString();
-      yield { name: node.name, type: nodeTypes[node.type] ?? 'other', sizeBytes: node.size ?? 0, modifiedAt };
+      const { name, size: sizeBytes = 0, mode = 0, uid = 0, gid = 0 } = node;
+      yield { name, type: nodeTypes[node.type] ?? 'other', sizeBytes, modifiedAt, mode: mode & 0o777, uid, gid };
     }
     // restic 0.14 only warns about an unknown snapshot.
     if (!hasSnapshot) throw missingSnapshot(repository, snapshotId);

@@ -133,8 +133,9 @@ export class FakeRestic implements Restic {
     for (const { entry } of content instanceof Uint8Array ? [] : itemsOfTexts(Object.fromEntries(content))) {
       const full = posix.join(root, entry.path);
       const type = entry.kind === 'file' ? 'file' : 'directory';
+      const { sizeBytes, mode, uid, gid } = entry;
       if (full === path || posix.dirname(full) === path)
-        yield { name: posix.basename(full), type, sizeBytes: entry.sizeBytes, modifiedAt };
+        yield { name: posix.basename(full), type, sizeBytes, modifiedAt, mode, uid, gid };
     }
   }
 

@@ -16,6 +16,12 @@ export function quotedTableName(text: string): string {
   return [schema, name].map((part) => (part.startsWith('"') ? part : `"${part}"`)).join('.');
 }
 
+/** Returns the shortest text from which `quotedTableName` gets this table, such as `orders` or `sales."a.b"`. */
+export const shortTableName = (schema: string, name: string): string =>
+  (schema === 'public' ? [name] : [schema, name])
+    .map((part) => (/[".]/.test(part) ? `"${part.replaceAll('"', '""')}"` : part))
+    .join('.');
+
 /** Returns the one PostgreSQL database that a stack has or is linked to, or the named one. @throws ShoalError invalid-request */
 export function chooseDatabase(view: CatalogView, stack: string, only: readonly string[] = []): DatabaseRecord {
   const own = listDatabases(view, stack);

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { DRILLS_STEWARD_KEY } from '../../../../../agent/data/backups/drills/records.ts';
+import type { TableSource } from '../../../../../agent/data/backups/restore/api.ts';
 import { labelKeys } from '../../../../../agent/workloads/runtime/labels.ts';
 import type { MemoryMesh } from '../../../../framework/memory-mesh.ts';
 import { isTableTask, tableTask } from '../../../../framework/table-task.ts';
@@ -85,6 +86,29 @@ it('lets a developer restore a table of a linked database, and replaces none wit
         .map(({ item }) => item.name),
     ).toEqual([expect.stringMatching(/^db-/)]);
     expect(site.started).not.toContain('web');
+  }));
+
+it('lists the tables of a backup, with those that have been dropped since', () =>
+  withShop({ team: 'red', hosts: 1 }, async ({ mesh, platform }) => {
+    const site = await tableOn(mesh, 'shop');
+    const list = async (source: TableSource) =>
+      (await mesh.settle(platform().restores.tables('shop', source, context))).items;
+    const users = { name: 'sales.Users', isMissing: false };
+    site.write('dropped');
+    expect(await list({ backup: site.request.backup })).toEqual([{ name: 'orders', isMissing: true }, users]);
+    const later = await site.backUp();
+    site.write('created again');
+    expect(await list({ backup: later })).toEqual([users]);
+    expect(await list({ at: new Date(mesh.clock.nowMs()).toISOString() })).toEqual([
+      { name: 'orders', isMissing: false },
+      users,
+    ]);
+  }));
+
+it('takes a backup of a database that does not list its tables', () =>
+  withShop({ hosts: 1 }, async ({ mesh }) => {
+    mesh.host(1).engine.exec = () => new Promise(() => {});
+    await restoresOf(mesh, 'shop').backUp();
   }));
 
 it(

@@ -41,6 +41,20 @@ FROM unnest(:'column_names'::name[]) attname;
 END
 `;
 
+export const LIST_TABLE_SH = `session_options='-c role=none -c default_transaction_read_only=off'
+export PGUSER="$1" PGDATABASE="$2" PGCLIENTENCODING=UTF8 PGOPTIONS="-c search_path= -c DateStyle=ISO -c IntervalStyle=postgres
+  -c extra_float_digits=3 -c row_security=off -c client_min_messages=error -c default_transaction_isolation=read\\\\ committed
+  -c statement_timeout=0 -c lock_timeout=5s -c idle_in_transaction_session_timeout=60s $session_options"
+table=$3 kept=$4
+psql=(psql -XqAt --set ON_ERROR_STOP=1 --set VERBOSITY=terse --set "table=$table" --set "kept=$kept")
+exec "\${psql[@]}" <<'END'
+SELECT coalesce(json_agg(json_build_array(nspname, relname)), '[]') FROM (
+  SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+  WHERE relkind IN ('r', 'p') AND c.oid >= 16384 AND NOT relispartition AND relpersistence <> 't' AND nspname <> 'shoal_replaced'
+  ORDER BY nspname <> 'public', nspname, relname LIMIT 450) AS tables;
+END
+`;
+
 export const LOAD_TABLE_SH = `session_options='-c role=none -c default_transaction_read_only=off'
 export PGUSER="$1" PGDATABASE="$2" PGCLIENTENCODING=UTF8 PGOPTIONS="-c search_path= -c DateStyle=ISO -c IntervalStyle=postgres
   -c extra_float_digits=3 -c row_security=off -c client_min_messages=error -c default_transaction_isolation=read\\\\ committed
