@@ -86,7 +86,7 @@ const byActions: Readonly<Record<string, readonly Preparation[]>> = {
     step('set-standby', { on: true, automatic: false }, 15_000),
     { what: 'power-cut', choices: { 'hits a steward': false, 'hits data': true }, forMs: 25_000 },
   ],
-  'delete-backup list-files upload-backup restore drill': BACKUP,
+  'delete-backup list-files upload-backup restore restore-file drill': BACKUP,
   'undo-restore': [step('restore', { 'without a backup': false })],
   'lift-fork-limits': [step('fork', { 'with its URL': false })],
   'delete-database convert-database upgrade-database import-database rotate-password': DATABASE,

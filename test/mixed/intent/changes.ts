@@ -232,8 +232,8 @@ const dataRows: Rows = {
     };
     return { sets, may: reset ? [`${key} drill`] : [] };
   },
-  restoreStack({ params: { stack }, body: { as, isDrill, table, isDataOnly, only } = {} }) {
-    if (isDrill || table) return {};
+  restoreStack({ params: { stack }, body: { as, isDrill, table, file, isDataOnly, only } = {} }) {
+    if (isDrill || table || file) return {};
     // A fork that fails is removed.
     if (as !== undefined) return { may: [...ofStack(as), `${as} volume *`] };
     // The data of a database decides which server runs. That database can be in another stack.

@@ -91,7 +91,7 @@ it('puts one file back, and says what that overwrites', async () => {
   await cli('backup create shop');
   files.set('logo', 'newer');
   const command = 'restore shop --only data --file /logo';
-  expect(await cli(`${command} --dry-run`)).toContain('That file exists (5 B), and is overwritten');
+  expect(await cli(`${command} --dry-run`)).toContain('That file exists (5B), and is overwritten');
   expect(await cli(`${command} --yes`)).toContain('file /logo restored');
   expect(files.get('logo')).toBe('old');
   files.delete('logo');

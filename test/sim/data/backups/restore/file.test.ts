@@ -74,7 +74,7 @@ it('keeps the current file if the transfer breaks, and leaves nothing behind', (
 it('puts a deleted file back on a worker', () =>
   onMesh({ hosts: 2, workers: [2], latencyMs: 2 }, async (mesh) => {
     await deployed(mesh, 1, { kind: 'volume.create', stack: 'shop', volume: 'one', hostId: mesh.host(2).id });
-    await stackOn(mesh).up({ db: 'volumes: ["one:/data"]' });
+    await stackOn(mesh).up({ db: 'volumes: ["one:/data"], x-shoal: { allowWorkers: true }' });
     const restores = restoresOf(mesh, 'shop');
     const { files } = onlyReplica(mesh, 'db');
     files.set('logos/old/a.png', 'saved');
