@@ -87,7 +87,7 @@ it('backs up a stack, and gets one file back', async () => {
 it('puts a file back, and says what that overwrites', async () => {
   data().set('orders/1.txt', 'damaged');
   await action('Restore').click();
-  await shows('Overwrites the current file (7B)');
+  await shows('Overwrites the current file (7 B)');
   await expectAccessible('the restore of a changed file');
   await action('Back').click();
   data().delete('orders/1.txt');

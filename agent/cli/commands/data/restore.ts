@@ -213,8 +213,7 @@ export async function startRestore(
 ): Promise<void> {
   const api = await session.api();
   const response = await api.send('restoreStack', { params: { stack }, body, isTransfer: true });
-  const restored = plan?.file ? `file ${printableLine(plan.file.path)}` : `stack ${stack}`;
-  await followOperation(session, flags, response, `${restored} restored`, { extra: { fork: plan?.fork } });
+  await followOperation(session, flags, response, `stack ${stack} restored`, { extra: { fork: plan?.fork } });
   if (flags.detach || session.options.json || body.as === undefined) return;
   const copy = await api.call('getStack', { params: { stack: body.as } });
   session.lines(stackUrlLines(copy, session.paint));

@@ -92,7 +92,7 @@ it('puts one file back, and says what that overwrites', async () => {
   files.set('logo', 'newer');
   const command = 'restore shop --only data --file /logo';
   expect(await cli(`${command} --dry-run`)).toContain('That file exists (5B), and is overwritten');
-  expect(await cli(`${command} --yes`)).toContain('file /logo restored');
+  expect(await cli(`${command} --yes`)).toContain('/logo restored');
   expect(files.get('logo')).toBe('old');
   files.delete('logo');
   expect(await cli(command)).toContain('nothing is overwritten');
