@@ -109,6 +109,7 @@ const texts = {
   tableMissing: { en: '{name} (missing now)', zh: '{name}（现已不存在）' },
   restoreFile: { en: 'Restore a file', zh: '恢复文件' },
   overwrite: { en: 'Overwrite', zh: '覆盖' },
+  otherFile: { en: 'Choose another file', zh: '选择其他文件' },
   fileSource: { en: 'In volume {volume}, from the backup of {time}', zh: '位于卷 {volume}，来自 {time} 的备份' },
   fileCreated: {
     en: 'This file does not exist now, so nothing is overwritten',

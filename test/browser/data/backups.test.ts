@@ -89,7 +89,7 @@ it('puts a file back, and says what that overwrites', async () => {
   await action('Restore').click();
   await shows('Overwrites the current file (7 B)');
   await expectAccessible('the restore of a changed file');
-  await action('Back').click();
+  await action('Choose another file').click();
   data().delete('orders/1.txt');
   await action('Restore').click();
   await shows('nothing is overwritten');

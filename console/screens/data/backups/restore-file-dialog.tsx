@@ -4,7 +4,6 @@ import { call } from '../../../api/client.ts';
 import { TRANSFER_MS } from '../../../api/files.ts';
 import { useOnce } from '../../../store/resource.ts';
 import { backupText as text } from '../../../text/backup-text.ts';
-import { sourceText } from '../../../text/source-text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
@@ -31,7 +30,7 @@ export function RestoreFileDialog({ stack, source, onBack }: Props) {
     >
       <div>
         <button type="button" onClick={onBack}>
-          {sourceText('back')}
+          {text('otherFile')}
         </button>
       </div>
       <ResourceView of={result}>
