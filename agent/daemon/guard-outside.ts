@@ -1,14 +1,19 @@
+import type { Repository } from '../data/backups/places/restic/restic.ts';
 import type { Adapters } from './modules.ts';
 
-/** Returns a port on which `methods` fail if `check` throws. */
-function guarded<Port extends object>(port: Port, methods: readonly (keyof Port)[], check: () => void): Port {
+/** Returns a port on which `methods` fail if `check` throws. It gets their first argument. */
+function guarded<Port extends object>(
+  port: Port,
+  methods: readonly (keyof Port)[],
+  check: (first: unknown) => void,
+): Port {
   return new Proxy(port, {
     get(target, name) {
       const member: unknown = Reflect.get(target, name);
       if (typeof member !== 'function') return member;
       if (!methods.some((method) => method === name)) return member.bind(target);
       return async (...args: unknown[]) => {
-        check();
+        check(args[0]);
         return await member.apply(target, args);
       };
     },
@@ -29,7 +34,9 @@ export function guardOutside(adapters: Adapters, check: () => void): Adapters {
     forges: guarded(forges, ['setStatus', 'addWebhook'], check),
     poolDriver: guarded(adapters.poolDriver, ['create', 'delete'], check),
     pusher: guarded(pusher, ['checkTarget', 'pushBlob', 'pushManifest'], check),
-    restic: guarded(restic, ['init', 'backUp', 'forget', 'prune', 'check', 'unlock'], check),
+    restic: guarded(restic, ['init', 'backUp', 'forget', 'prune', 'rebuildIndex', 'check', 'unlock'], (repository) => {
+      if ((repository as Repository).served === undefined) check();
+    }),
     collectors: {
       open(settings) {
         check();

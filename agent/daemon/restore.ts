@@ -15,6 +15,7 @@ import { listMeshBackups, type Offsite, readOffsiteBackup } from '../data/backup
 import type { SavedMesh } from '../data/backups/mesh-restore/saved-mesh.ts';
 import { problemOfRepository } from '../data/backups/places/restic/address.ts';
 import { ContainerRestic } from '../data/backups/places/restic/container-restic.ts';
+import type { Restic } from '../data/backups/places/restic/restic.ts';
 import { DockerEngine } from '../foundation/docker/dockerode/docker-engine.ts';
 import { networkSettingsRecord } from '../foundation/hosts/records.ts';
 import { KEYS_FOLDER } from '../foundation/keys/key-ring.ts';
@@ -43,47 +44,51 @@ export type MeshSource =
   | { readonly path: string; readonly passphrase: string; readonly signal: AbortSignal };
 
 /** Runs restic in a folder of its own, because an agent may be running on this host. */
-async function withRestic<T>(
-  config: AgentConfig,
-  { repository, signal }: Access,
-  work: (offsite: Offsite) => Promise<T>,
-) {
-  await makePrivateDirectory(config.dataDir);
+async function withRestic<T>(config: AgentConfig, work: (restic: Restic) => Promise<T>) {
   const directory = `${dataFiles.restic(config.dataDir)}-${process.pid}`;
   const engine = new DockerEngine(config.dockerSocket);
-  const restic = new ContainerRestic({ engine, directory, proxies: config.images.proxies });
   try {
-    const needsKey = repository.address.startsWith('sftp:') && repository.hostKey === undefined;
-    const complete = needsKey
-      ? { ...repository, hostKey: await restic.scanHostKey(repository.address, signal) }
-      : repository;
-    const problem = problemOfRepository(complete);
-    if (problem !== undefined) throw new ShoalError('invalid-request', problem.message);
-    return await work({ restic, repository: complete, signal });
+    return await work(new ContainerRestic({ engine, directory, proxies: config.images.proxies }));
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
 }
 
-async function withSaved<T>(config: AgentConfig, source: MeshSource, work: (saved: SavedMesh) => T | Promise<T>) {
-  if ('repository' in source)
-    return withRestic(config, source, async (offsite) => work(await readOffsiteBackup(offsite, source.backupId)));
-  const open = async function* () {
-    yield* await decryptBackup(ReadableStream.from(createReadStream(source.path)), source.passphrase);
-  };
-  return work(await readBackupFile(open, source.signal));
+async function openOffsite(config: AgentConfig, restic: Restic, { repository, signal }: Access): Promise<Offsite> {
+  await makePrivateDirectory(config.dataDir);
+  const needsKey = repository.address.startsWith('sftp:') && repository.hostKey === undefined;
+  const complete = needsKey
+    ? { ...repository, hostKey: await restic.scanHostKey(repository.address, signal) }
+    : repository;
+  const problem = problemOfRepository(complete);
+  if (problem !== undefined) throw new ShoalError('invalid-request', problem.message);
+  return { restic, repository: complete, signal };
 }
+
+const withSaved = <T>(
+  config: AgentConfig,
+  source: MeshSource,
+  work: (saved: SavedMesh, restic: Restic) => T | Promise<T>,
+) =>
+  withRestic(config, async (restic) => {
+    if ('repository' in source)
+      return work(await readOffsiteBackup(await openOffsite(config, restic, source), source.backupId), restic);
+    const open = async function* () {
+      yield* await decryptBackup(ReadableStream.from(createReadStream(source.path)), source.passphrase);
+    };
+    return work(await readBackupFile(open, source.signal), restic);
+  });
 
 /** Lists the backups of whole meshes in a repository, newest first. */
 export const listOffsite = async (config: AgentConfig, access: Access) =>
-  (await withRestic(config, access, listMeshBackups)).backups;
+  (await withRestic(config, async (restic) => listMeshBackups(await openOffsite(config, restic, access)))).backups;
 
 /** Reads a whole file, or the catalog in a target, and changes nothing. */
 export const checkBackup = (config: AgentConfig, source: MeshSource) => withSaved(config, source, summaryOf);
 
 /** Creates a new mesh from a backup. The mesh file is written last, so an interrupted run can be repeated. */
 export const restoreMesh = (config: AgentConfig, source: MeshSource, onProgress: (bytes: number) => void) =>
-  withSaved(config, source, async (saved) => {
+  withSaved(config, source, async (saved, restic) => {
     const { dataDir } = config;
     const range = valuesOf(saved.records, networkSettingsRecord)[0]?.range ?? DEFAULT_NETWORK_RANGE;
     await checkHostRoutes(config, range, 'network.range-overlaps-at-join');
@@ -98,7 +103,7 @@ export const restoreMesh = (config: AgentConfig, source: MeshSource, onProgress:
       clock: systemClock,
       log: silentLog,
     });
-    const host = { member: firstMember(config, hostId), store, kinds: recordKinds, onProgress };
+    const host = { member: firstMember(config, hostId), store, restic, kinds: recordKinds, onProgress };
     const records = await saved.restore(host).finally(() => store.close());
     await writeMeshKey(dataDir, saved.firstKey);
     const keys = new DiskFolder(join(dataDir, KEYS_FOLDER));

@@ -9,7 +9,7 @@ export const archives = {
   'archives.event-seed-added': 'Directory for volume {volume} uploaded',
   'archives.event-seed-copy': 'Copy of a directory to volume {volume} requested',
   'archives.event-seed-deleted': 'Uploaded directory {id} deleted',
-  'archives.too-large': 'The mesh can store at most {max} of one volume. Use a backup target.',
+  'archives.too-large': 'The mesh can store at most {max} in one archive.',
   'archives.no-space':
     'Not enough hosts have space for the data. Raise SHOAL_IMAGES_QUOTA, or delete backups or images.',
   'archives.no-host': 'No member that this stack may use is up, so the mesh cannot store its data. Check the hosts.',
@@ -21,6 +21,8 @@ export const archives = {
   'archives.corrupt': 'The stored data is corrupt.',
   'archives.unavailable':
     'No reachable host has an intact copy of the data. Start the hosts that are down, or use another backup.',
+  'archives.base-lost':
+    'Data that this backup shares with the previous one is no longer on a reachable host. Take the backup again, which stores that data again.',
   'archives.invalid-file': 'The file is damaged, incomplete or not a .tar.gz archive. Nothing was imported.',
   'archives.disconnected': 'The client disconnected.',
   'archives.not-in-place': 'The backup does not have this data in that place. List its places with "shoal backup ls".',
@@ -28,8 +30,7 @@ export const archives = {
     '{host} has {free} of free disk space, but the data needs {needed}. Free some space, or use another host.',
   'archives.during-prune':
     'The restore ran during a prune, so the backup may be intact. Wait with "shoal op watch {id}", then try again. The error was: {reason}',
-  'archives.too-sparse':
-    'The files of the volume are far larger than the disk space that they use. Remove its sparse files, or leave it out of backups.',
+  'archives.too-sparse': 'The files of the volume are far larger than the disk space that they use.',
   'archives.no-volume': 'The backup has no volume "{volume}". It has: {names}.',
   'archives.bad-path': 'The path must not contain "..". Give it from the root of the volume.',
   'archives.no-file': '"{path}" does not exist in this backup of the volume. Links are not followed.',
@@ -38,6 +39,7 @@ export const archives = {
   'archives.no-index':
     'These files of the backup cannot be read separately. {reason} Download the whole volume, with the path "/".',
   'archives.unknown-format': 'Their format is unknown.',
-  'archives.index-too-large': 'The index of the volume is larger than the limit of {max}, or about two million files.',
+  'archives.index-too-large':
+    'The index of the volume is larger than the limit of {max}, or about half a million files.',
   'archives.too-many-links': 'The list of their hard links is larger than the limit of {max}.',
 } as const;

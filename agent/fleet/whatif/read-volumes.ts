@@ -1,6 +1,9 @@
+import type { Digest } from '../../../protocol/digest.ts';
+import { IN_MESH } from '../../../protocol/schemas/data/backups/stored-data.ts';
 import { isStaleStandby } from '../../../protocol/storage/standby-age.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import { blobsIn } from '../../storage/archives/core/archives-of.ts';
 import { backupRecords } from '../../storage/archives/records.ts';
 import { keyOf, standbyOf, standbySetsOf } from '../../storage/standbys/core/sets.ts';
 import { currentCopy, dataSinceOf } from '../../storage/volumes/core/copies.ts';
@@ -20,17 +23,19 @@ async function readArchives({ records, meshBlobs, meshId }: WhatIfDeps, pace: Pa
   for (const { value } of records.list(backupRecords.prefix())) {
     const { takenAt, volumes, cause } = value;
     for (const { stack, name, refs } of value.meshId === meshId && cause !== 'upload' ? volumes : [])
-      for (const ref of refs) all.push({ key: `${stack}/${name}`, takenAt, digest: 'digest' in ref && ref.digest });
+      for (const ref of refs) all.push({ key: `${stack}/${name}`, takenAt, ref });
     await pace();
   }
-  const latest = [...Map.groupBy(all, ({ key, digest }) => `${key} ${!digest}`).values()].flatMap((backups) =>
-    backups.sort((a, b) => compareText(b.takenAt, a.takenAt)).slice(0, LOCATED_BACKUPS),
-  );
-  const located = await meshBlobs.replication.locate(latest.flatMap(({ digest }) => digest || []));
+  const byPlace = Map.groupBy(all, ({ key, ref }) => `${key} ${ref.place === IN_MESH}`);
+  const latest = [...byPlace.values()]
+    .flatMap((backups) => backups.sort((a, b) => compareText(b.takenAt, a.takenAt)).slice(0, LOCATED_BACKUPS))
+    .map((each) => ({ ...each, digests: blobsIn(records, [{ refs: [each.ref] }]).map(({ digest }) => digest) }));
+  const located = await meshBlobs.replication.locate([...new Set(latest.flatMap(({ digests }) => digests))]);
+  const holdersOf = (digest: Digest) => (located.get(digest)?.holders ?? []).map(({ hostId }) => hostId).sort();
   const copies = new Map<string, Copy[]>();
-  for (const { key, takenAt, digest } of latest) {
-    const hostIds = digest && (located.get(digest)?.holders.map(({ hostId }) => hostId) ?? []);
-    const copy: Copy = hostIds ? { kind: 'backup', takenAt, hostIds } : { kind: 'off-site', takenAt };
+  for (const { key, takenAt, ref, digests } of latest) {
+    const holders = [...new Map(digests.map(holdersOf).map((hostIds) => [hostIds.join(), hostIds])).values()];
+    const copy: Copy = ref.place === IN_MESH ? { kind: 'backup', takenAt, holders } : { kind: 'off-site', takenAt };
     copies.set(key, [...(copies.get(key) ?? []), copy]);
   }
   return copies;
@@ -56,7 +61,7 @@ export async function readVolumes(deps: WhatIfDeps, pace: Pace): Promise<Map<str
         ({ hostId, standby: { finished } }): Copy => ({
           kind: 'standby',
           takenAt: finished.takenAt,
-          hostIds: [hostId],
+          holders: [[hostId]],
         }),
       );
       // What is older belongs to the data before a reset, or to a deleted volume of this name.

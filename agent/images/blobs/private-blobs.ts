@@ -19,6 +19,12 @@ const LEASE_RENEWAL_MS = 30_000;
 /** A download that makes no progress for this long fails. */
 const STALLED_MS = 60_000;
 
+/** The bytes from `start` up to, but not including, `end`. */
+export interface ByteRange {
+  readonly start: number;
+  readonly end: number;
+}
+
 export interface PrivateBlobsDeps {
   readonly blobs: Blobs;
   readonly catalog: Pick<Catalog, 'get'>;
@@ -51,7 +57,16 @@ export class PrivateBlobs {
   }
 
   /** Writes a blob to this host's disk, and protects it from garbage collection until the result is disposed. */
-  async write(chunks: AsyncIterable<Uint8Array>, claim?: () => BlobClaim): Promise<SizedBlob & Disposable> {
+  write(chunks: AsyncIterable<Uint8Array>, claim?: () => BlobClaim): Promise<SizedBlob & Disposable> {
+    return this.#write(chunks, (digest) => this.#hide(digest, false, claim?.()));
+  }
+
+  /** Like `write`, but needs no record. Use it only for encrypted data, whose digest no client of the registry can know. */
+  writeEncrypted(chunks: AsyncIterable<Uint8Array>): Promise<SizedBlob & Disposable> {
+    return this.#write(chunks, async () => {});
+  }
+
+  async #write(chunks: AsyncIterable<Uint8Array>, hide: (digest: Digest) => Promise<void>) {
     const { blobs, replication, clock, log } = this.#deps;
     const { id } = await blobs.beginUpload();
     try {
@@ -66,7 +81,7 @@ export class PrivateBlobs {
       }
       await appended;
       const digest = `sha256:${hash.digest('hex')}` as Digest;
-      await this.#hide(digest, false, claim?.());
+      await hide(digest);
       const { sizeBytes } = await blobs.finishUpload(id, digest);
       const lease = () =>
         void replication.find([digest], true).catch((error: unknown) => log.warn({ error }, 'could not lease a blob'));
@@ -103,14 +118,16 @@ export class PrivateBlobs {
     return this.read(blob, signal);
   }
 
-  /** Reads a blob that this host has, from the byte `start`. @throws ShoalError not-found */
-  async *read(blob: SizedBlob, signal: AbortSignal, start = 0): AsyncGenerator<Uint8Array> {
+  /** Reads a blob that this host has, or a part of it. @throws ShoalError not-found */
+  async *read(blob: SizedBlob, signal: AbortSignal, range?: ByteRange): AsyncGenerator<Uint8Array> {
+    const { start = 0, end = blob.sizeBytes } = range ?? {};
     const pieceBytes = pieceBytesOf(blob.sizeBytes);
-    for (let piece = Math.floor(start / pieceBytes); piece < pieceCountOf(blob.sizeBytes); piece++) {
+    const pieceCount = Math.min(pieceCountOf(blob.sizeBytes), Math.max(1, Math.ceil(end / pieceBytes)));
+    for (let piece = Math.floor(start / pieceBytes); piece < pieceCount; piece++) {
       signal.throwIfAborted();
       const bytes = await this.#deps.blobs.readPiece(blob.digest, piece);
       if (bytes === undefined) throw notFound(blob);
-      yield bytes.subarray(Math.max(0, start - piece * pieceBytes));
+      yield bytes.subarray(Math.max(0, start - piece * pieceBytes), end - piece * pieceBytes);
     }
   }
 

@@ -19,7 +19,7 @@ import { barredHostsOf } from './core/allowed-hosts.ts';
 import { storedBytesOf } from './core/archives-of.ts';
 import { type BudgetHost, whyOverBudget } from './core/budget.ts';
 import { type KeptArchive, keptArchives } from './core/kept-archives.ts';
-import { backupRecords, meshBackupRecords, seedRecords, walPieceRecords } from './records.ts';
+import { backupRecords, fileListRecords, meshBackupRecords, seedRecords, walPieceRecords } from './records.ts';
 
 const CLAIM_CHECK_MS = 60_000;
 /** A host record has the free disk space rounded down to this. */
@@ -27,6 +27,7 @@ const REPORTED_STEP_BYTES = 1024 ** 3;
 const watched = [
   walPieceRecords,
   backupRecords,
+  fileListRecords,
   meshBackupRecords,
   seedRecords,
   hiddenBlobRecords,

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import type { Digest } from '../../../protocol/digest.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
@@ -9,9 +10,10 @@ import { ownerOf } from '../../foundation/access/core/access.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { type Archive, counted } from '../../foundation/lib/archive-file.ts';
+import type { SizedBlob } from '../../images/blobs/replication/replication.ts';
 import type { ArchiveSpace, ArchiveSpaceDeps } from './archive-space.ts';
 import type { KeptArchive } from './core/kept-archives.ts';
-import { encrypt, INDEX_FRAME, KEY_BYTES, keyPurposeOf } from './encryption.ts';
+import { encrypt, KEY_BYTES, keyPurposeOf } from './encryption.ts';
 import { seedRecords } from './records.ts';
 
 const CHECK_BYTES = 16 * 1024 ** 2;
@@ -30,8 +32,6 @@ interface WriteOptions extends ArchiveOwner {
   readonly signal: AbortSignal;
   /** The archive is kept while this operation runs. */
   readonly operationId?: OperationId;
-  /** Is called after the content has been read, with the size of each frame. Returns the index to append, if any. */
-  readonly indexOf?: (frameSizes: readonly number[]) => Archive | undefined;
 }
 
 /** Stores streams as encrypted, replicated blobs. */
@@ -46,16 +46,33 @@ export class ArchiveStore {
 
   /** Stores and replicates a stream. `sizeBytes` is its size before compression. @throws ShoalError also those of `checkRoom` */
   async write(content: Archive, options: WriteOptions): Promise<{ archive: StoredArchive; sizeBytes: number }> {
-    return sealArchive(this.#deps.cipher, content, options, (frames) => this.#store(frames, options).catch(explain));
+    return sealArchive(this.#deps.cipher, content, options, (frames) =>
+      this.#store(frames, options).catch(explainStoreError),
+    );
   }
 
-  /** Checks that an archive would fit. @throws ShoalError quota-exceeded, disk-full, host-unreachable */
-  async checkRoom(owner: ArchiveOwner, storedBytes: number): Promise<void> {
-    await this.#requireRoom(owner, this.#describe(owner, storedBytes));
+  /**
+   * Checks that a blob would fit, and returns the hosts that have no room for it.
+   *
+   * @throws ShoalError quota-exceeded, disk-full, host-unreachable
+   */
+  checkRoom(owner: ArchiveOwner, storedBytes: number): Promise<HostId[]> {
+    return this.#requireRoom(owner, this.#describe(owner, storedBytes));
+  }
+
+  /** Resolves once a second host has a blob that a record keeps. @throws ShoalError disk-full, not-replicated */
+  async replicate({ digest, sizeBytes }: SizedBlob, full: readonly HostId[]): Promise<void> {
+    await this.#deps.meshBlobs.replication.replicate({ digest, sizeBytes }, full).catch(explainStoreError);
+    await this.#removeIfBarred(digest);
+  }
+
+  async #removeIfBarred(digest: Digest): Promise<void> {
+    const { blobs, meshBlobs } = this.#deps;
+    if (this.#space.barredHostsOf(digest).includes(meshBlobs.peers.hostId)) await blobs.remove([digest]);
   }
 
   async #store(frames: Archive, options: WriteOptions) {
-    const { privateBlobs, blobs, meshBlobs, clock } = this.#deps;
+    const { privateBlobs, clock } = this.#deps;
     const { stack, operationId, signal } = options;
     const written = this.#describe(options, 0);
     const requireRoom = () => this.#requireRoom(options, written);
@@ -83,7 +100,7 @@ export class ArchiveStore {
     this.#space.writing.add(written);
     using blob = await privateBlobs.write(checked(), claim).finally(() => this.#space.writing.delete(written));
     await privateBlobs.replicate(blob, signal, full);
-    if (this.#space.barredHostsOf(blob.digest).includes(meshBlobs.peers.hostId)) await blobs.remove([blob.digest]);
+    await this.#removeIfBarred(blob.digest);
     return { digest: blob.digest, storedBytes: blob.sizeBytes };
   }
 
@@ -104,7 +121,7 @@ export class ArchiveStore {
 }
 
 /** Replaces the errors of the blob store, whose text is about pushing images. */
-function explain(cause: unknown): never {
+export function explainStoreError(cause: unknown): never {
   const code = cause instanceof ShoalError ? cause.code : undefined;
   if (code === 'not-stored') throw new ShoalError('disk-full', msg('archives.no-space'), { cause });
   if (code !== 'not-replicated') throw cause;
@@ -116,30 +133,18 @@ function explain(cause: unknown): never {
 export async function sealArchive(
   cipher: ArchiveStoreDeps['cipher'],
   content: Archive,
-  options: Pick<WriteOptions, 'signal' | 'indexOf'>,
+  options: Pick<WriteOptions, 'signal'>,
   store: (frames: Archive) => Promise<Pick<StoredArchive, 'digest' | 'storedBytes'>>,
 ): Promise<{ archive: StoredArchive; sizeBytes: number }> {
   const key = randomBytes(KEY_BYTES);
   let sizeBytes = 0;
-  let indexAt: number | undefined;
   const limited = counted(content, (bytes) => {
     sizeBytes = bytes;
     options.signal.throwIfAborted();
     if (bytes <= limits.archiveBytes) return;
     throw new ShoalError('too-large', msg('archives.too-large', { max: formatBytesRoundedDown(limits.archiveBytes) }));
   });
-  async function* frames(): Archive {
-    const sizes: number[] = [];
-    for await (const frame of encrypt(limited, key)) {
-      sizes.push(frame.length);
-      yield frame;
-    }
-    const index = options.indexOf?.(sizes);
-    if (index === undefined) return;
-    indexAt = sizes.reduce((sum, size) => sum + size);
-    yield* encrypt(index, key, INDEX_FRAME);
-  }
-  const blob = await store(frames());
+  const blob = await store(encrypt(limited, key));
   const encryptedKey = cipher.encrypt(key.toString('base64'), keyPurposeOf(blob.digest));
-  return { archive: { ...blob, encryptedKey, ...(indexAt !== undefined && { indexAt }) }, sizeBytes };
+  return { archive: { ...blob, encryptedKey }, sizeBytes };
 }

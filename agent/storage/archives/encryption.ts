@@ -18,9 +18,6 @@ export const CHUNK_BYTES = 256 * 1024;
 const LENGTH_BYTES = 4;
 const TAG_BYTES = 16;
 
-/** The index of an archive is a second stream in its blob. It has the same key, so its frames have other numbers. */
-export const INDEX_FRAME = 2 ** 40;
-
 /** Binds a data key to its blob. */
 export const keyPurposeOf = (digest: Digest): string => `archives/${digest}`;
 
@@ -30,14 +27,10 @@ function nonceOf(frame: number): Buffer {
   return nonce;
 }
 
-/** Compresses and encrypts a stream, and yields one frame at a time. A key must never be used twice for one frame number. */
-export async function* encrypt(
-  plain: AsyncIterable<Uint8Array>,
-  key: Uint8Array,
-  firstFrame = 0,
-): AsyncGenerator<Uint8Array> {
+/** Compresses and encrypts a stream, and yields one frame at a time. A key must never be used twice. */
+export async function* encrypt(plain: AsyncIterable<Uint8Array>, key: Uint8Array): AsyncGenerator<Uint8Array> {
   await using reader = new ByteReader(plain);
-  for (let frame = firstFrame, isLast = false; !isLast; frame++) {
+  for (let frame = 0, isLast = false; !isLast; frame++) {
     const chunk = await reader.read(CHUNK_BYTES);
     isLast = chunk.length < CHUNK_BYTES;
     const compressed = zstdCompressSync(chunk);

@@ -14,12 +14,13 @@ import { ArchiveReader, type ArchiveReaderDeps } from './archive-reader.ts';
 import { ArchiveSpace } from './archive-space.ts';
 import { ArchiveStore, type ArchiveStoreDeps } from './archive-store.ts';
 import { seedCommands } from './commands.ts';
-import { backupRecords, meshBackupRecords, seedRecords, walPieceRecords } from './records.ts';
+import { backupRecords, fileListRecords, meshBackupRecords, seedRecords, walPieceRecords } from './records.ts';
+import { deleteStrayLists, type ReleaseFilesDeps, releaseFiles } from './release-files.ts';
 import { seedRoutes } from './routes.ts';
 import { Seeds, type SeedsDeps } from './seeds.ts';
 
 export const archivesModule = {
-  records: [seedRecords, walPieceRecords, backupRecords, meshBackupRecords],
+  records: [seedRecords, walPieceRecords, backupRecords, meshBackupRecords, fileListRecords],
   resources: [serveResource(defaultBackups, { topics: ['volumes'] })],
   commands: seedCommands,
   routes: [seedRoutes],
@@ -30,6 +31,7 @@ const copyTask = defineVolumeTask('seeds.copy', volumeSeed, ({ stack, input }) =
 
 type ArchivesModuleDeps = ArchiveStoreDeps &
   ArchiveReaderDeps &
+  ReleaseFilesDeps &
   VolumesServices &
   Omit<SeedsDeps, 'archiveStore' | 'archiveReader'>;
 
@@ -38,6 +40,8 @@ export function createArchivesModule(deps: ArchivesModuleDeps) {
   const space = new ArchiveSpace(deps);
   const archives = { archiveStore: new ArchiveStore(deps, space), archiveReader: new ArchiveReader(deps) };
   const seeds = new Seeds({ ...deps, ...archives });
+  releaseFiles(deps);
+  deleteStrayLists(deps);
   deps.volumeTasks.serve(copyTask, (task) => seeds.copy(task));
   const adds: Implementations<typeof archivesModule.adds> = {
     keptBlobs: () => space.kept(),

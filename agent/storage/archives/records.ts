@@ -1,4 +1,5 @@
 import { BackupRecord, MeshBackupRecord } from '../../../protocol/schemas/data/backups/backup.ts';
+import { FileListPage } from '../../../protocol/schemas/data/backups/stored-data.ts';
 import { WalPiece } from '../../../protocol/schemas/data/backups/wal.ts';
 import { SeedRecord } from '../../../protocol/schemas/storage/seed.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
@@ -19,6 +20,14 @@ export const meshBackupRecords = defineRecordKind({
   path: (id: string) => id,
   idOf: ({ id }) => [id] as const,
   topics: ['volumes'],
+});
+
+/** The files of the restic repositories in the blob store. Only the host that takes a snapshot writes its list. */
+export const fileListRecords = defineRecordKind({
+  name: 'backupfiles',
+  schema: FileListPage,
+  path: (id: string, page: number) => `${id}/${page}`,
+  idOf: ({ id, page }) => [id, page] as const,
 });
 
 export const seedRecords = defineRecordKind({

@@ -1,6 +1,6 @@
 /** @module-tag long */
 import { execFileSync } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { closeSync, ftruncateSync, mkdtempSync, openSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,8 +10,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { PlacesDeps } from '../../../agent/data/backups/places/deps.ts';
 import { ContainerRestic } from '../../../agent/data/backups/places/restic/container-restic.ts';
 import { PROGRAM_FOLDERS } from '../../../agent/data/backups/places/restic/find-programs.ts';
+import type { ServedFiles } from '../../../agent/data/backups/places/restic/restic.ts';
 import { ResticPlace } from '../../../agent/data/backups/places/restic/restic-place.ts';
+import { TarIndexes } from '../../../agent/data/backups/places/tar/tar-index.ts';
 import { DockerEngine } from '../../../agent/foundation/docker/dockerode/docker-engine.ts';
+import { systemClock } from '../../../agent/foundation/lib/clock.ts';
+import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import type { Repository } from '../../../protocol/schemas/data/backup-target.ts';
@@ -89,7 +93,7 @@ describe.each(versions)('the $version restic', { timeout: 300_000 }, ({ version,
     const request = { source: { dockerName: `${version}-a` }, path: '/volumes/shop/data@1', tags: ['a=b'] };
     const { snapshotId, addedBytes } = await restic.backUp(sftp, request, signal);
     expect(addedBytes).toBeLessThan(4 * MiB);
-    await restic.restoreVolume(sftp, snapshotId, `${version}-b`, signal);
+    await restic.restoreVolume(sftp, { id: snapshotId, path: request.path }, `${version}-b`, signal);
     expect(sh(target, LISTING)).toBe(sh(source, LISTING));
     expect(statSync(join(target, 'sparse')).blocks * 512).toBeLessThan(10 * MiB);
   });
@@ -101,7 +105,8 @@ describe.each(versions)('the $version restic', { timeout: 300_000 }, ({ version,
     sh(source, `mkdir -p d/sub; echo one >'d/文 "*'; ln d/文* d/sub/hard; ln -s /work d/link; truncate -s 2M d/sparse`);
     const path = '/volumes/shop/data';
     const { snapshotId } = await restic.backUp(repository, { source: { dockerName }, path, tags: [] }, signal);
-    const place = new ResticPlace({ restic } as unknown as PlacesDeps, 'main', repository);
+    const repositories = { place: 'main', of: () => repository, backUp: () => expect.unreachable() };
+    const place = new ResticPlace({ restic } as unknown as PlacesDeps, repositories, new TarIndexes(systemClock));
     const ref = { place: 'main', snapshotId, path };
     const list = (folder: string, of = ref) =>
       Array.fromAsync(place.list(of, folder, signal), ({ name, type }) => `${name} ${type}`);
@@ -114,6 +119,67 @@ describe.each(versions)('the $version restic', { timeout: 300_000 }, ({ version,
     expect.soft(await errorOf(list('', { ...ref, snapshotId: '0'.repeat(64) }))).toMatch(/^restic\./);
     execFileSync('tar', ['-x', '--one-top-level=out'], { cwd: source, input: await read('d') });
     expect(sh(source, 'diff -r --no-dereference d out')).toBe('');
+  });
+
+  /** Returns a served repository that starts with some of the files in `blobs`, and adds its own there. */
+  function servedFrom(blobs: Map<Digest, Buffer>, files: Iterable<[string, number]> = []) {
+    const served: ServedFiles = {
+      sizes: new Map([...files].filter(([name]) => !name.startsWith('snapshots/'))),
+      packBytes: 4 * MiB,
+      read: ({ digest }, { start, end }) =>
+        ReadableStream.from([blobs.get(digest)?.subarray(start, end) ?? expect.unreachable()]),
+      async write(_file, content) {
+        const bytes = await buffer(content);
+        const digest: Digest = `sha256:${createHash('sha256').update(bytes).digest('hex')}` as Digest;
+        blobs.set(digest, bytes);
+        return digest;
+      },
+    };
+    return { address: 'mesh', passphrase: 'correct horse', served };
+  }
+
+  it('shares the files of a served repository between backups, and prunes each without harm to the others', async () => {
+    const blobs = new Map<Digest, Buffer>();
+    const storedBytes = () => [...blobs.values()].reduce((sum, { length }) => sum + length, 0);
+    const dockerName = `${version}-served`;
+    const source = await emptyVolume(dockerName);
+    const request = { source: { dockerName }, path: '/volumes/shop/data', tags: [] };
+    sh(source, `${VARIED_FILES}; head -c 20M /dev/urandom >kept; head -c 30M /dev/urandom >removed`);
+    const first = servedFrom(blobs);
+    await restic.init(first, signal);
+    const before = {
+      ...(await restic.backUp(first, request, signal)),
+      listing: sh(source, LISTING),
+      repository: first,
+    };
+    // The second starts like a backup after an interruption: with packs, and without their index.
+    const second = servedFrom(
+      blobs,
+      [...first.served.sizes].filter(([name]) => !name.startsWith('index/')),
+    );
+    const firstBytes = storedBytes();
+    sh(source, 'rm removed; echo new >added');
+    await restic.rebuildIndex(second, signal);
+    const after = {
+      ...(await restic.backUp(second, request, signal)),
+      listing: sh(source, LISTING),
+      repository: second,
+    };
+    expect(storedBytes() - firstBytes).toBeLessThan(MiB);
+    await restic.prune(second, signal);
+    expect([...second.served.sizes.values()].reduce((sum, size) => sum + size)).toBeLessThan(30 * MiB);
+    for (const [at, { repository, snapshotId: id, listing }] of [before, after].entries()) {
+      const target = await emptyVolume(`${dockerName}-${at}`);
+      await restic.restoreVolume(repository, { id, path: request.path }, `${dockerName}-${at}`, signal);
+      expect(sh(target, LISTING)).toBe(listing);
+    }
+  });
+
+  it('ends with the error of a served repository', async () => {
+    const repository = servedFrom(new Map());
+    await restic.init(repository, signal);
+    repository.served.write = () => Promise.reject(new ShoalError('disk-full', verbatim('over the budget')));
+    expect(await errorOf(restic.backUp(repository, fileOf(randomBytes(MiB)), signal))).toContain('over the budget');
   });
 
   it('hides its secrets and keeps a live lock, and leaves no snapshot or lock when its input fails', async () => {

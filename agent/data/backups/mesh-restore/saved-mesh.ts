@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { BackupRecord, MeshBackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { MemberRecord } from '../../../../protocol/schemas/foundation/member.ts';
@@ -6,11 +7,13 @@ import { SecretCipher } from '../../../foundation/catalog/secret-cipher.ts';
 import type { Archive } from '../../../foundation/lib/archive-file.ts';
 import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
 import type { BlobStore } from '../../../images/blobs/blob-store/blob-store.ts';
+import type { Restic } from '../places/restic/restic.ts';
 import type { MeshArchive } from '../read-mesh-archive.ts';
 /** The fresh host on which a mesh is restored. Its agent does not run yet. */
 export interface FreshHost {
   readonly member: MemberRecord;
   readonly store: BlobStore;
+  readonly restic: Restic;
   readonly kinds: readonly AnyRecordKind[];
   readonly onProgress?: (bytes: number) => void;
 }
@@ -31,6 +34,18 @@ export function cipherOf({ firstKey, keys }: MeshArchive): SecretCipher {
     cipher.currentId = record.id;
   }
   return cipher;
+}
+
+/** Stores a blob whose digest is not known yet. */
+export function storeNewBlob(store: BlobStore, content: Archive) {
+  const hash = createHash('sha256');
+  async function* hashed(): Archive {
+    for await (const chunk of content) {
+      hash.update(chunk);
+      yield chunk;
+    }
+  }
+  return storeBlob(store, hashed(), () => `sha256:${hash.digest('hex')}` as Digest);
 }
 
 /** Verifies a blob, and stores it as a replica. `digestOf` is called after the content has been read. */

@@ -3,13 +3,14 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
-import { archivesOf } from '../../../storage/archives/core/archives-of.ts';
+import { blobsOfBackup } from '../../../storage/archives/core/archives-of.ts';
 import { openTarget } from '../deps.ts';
 import type { PlacesDeps } from './deps.ts';
 import { checkMeshRoom, meshPlace } from './mesh/mesh-place.ts';
 import type { Place, Places } from './place.ts';
 import { withTargetName } from './restic/restic-errors.ts';
-import { ResticPlace } from './restic/restic-place.ts';
+import { type Repositories, ResticPlace } from './restic/restic-place.ts';
+import { TarIndexes } from './tar/tar-index.ts';
 
 export type { PlacesAdapters } from './deps.ts';
 
@@ -24,18 +25,22 @@ export function createPlacesModule(deps: PlacesDeps): { services: PlacesServices
   const { catalog, cipher, restic } = deps;
   const { peers } = deps.meshBlobs;
   const records = catalogViewOf(catalog);
-  const mesh = meshPlace(deps);
+  const indexes = new TarIndexes(deps.clock);
+  const mesh = meshPlace(deps, indexes);
   deps.diskShortage.whileShort('agent', async () => {
     const bytes = await restic.clearCache();
     if (bytes > 0) deps.recordCleanup([msg('runtime.removed-backup-cache', { size: formatBytes(bytes) })]);
   });
-  const get = (name: string): Place =>
-    name === IN_MESH ? mesh : new ResticPlace(deps, name, openTarget({ records, cipher }, name).repository);
+  function repositoriesOf(place: string): Repositories {
+    const { repository } = openTarget({ records, cipher }, place);
+    return { place, of: () => repository, backUp: (request, { signal }) => restic.backUp(repository, request, signal) };
+  }
+  const get = (name: string): Place => (name === IN_MESH ? mesh : new ResticPlace(deps, repositoriesOf(name), indexes));
   const places: Places = {
     get,
     checkRoom: (owner, sizeBytes) => checkMeshRoom(deps, owner, sizeBytes),
     holdersOf(record) {
-      const hostIds = new Set(archivesOf(record).flatMap(({ digest }) => peers.holdersOf(digest)));
+      const hostIds = new Set(blobsOfBackup(records, record).flatMap(({ digest }) => peers.holdersOf(digest)));
       return [...hostIds].map((hostId) => peers.nameOf(hostId)).sort();
     },
     async firstOf({ refs }, use) {

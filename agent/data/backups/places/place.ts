@@ -1,7 +1,7 @@
 import type { BackupFile, BackupRecord, MeshBackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { DataRef, StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { DataHost } from '../../../storage/volumes/data-host.ts';
-import type { FrozenVolume } from '../../../storage/volumes/point-in-time.ts';
+import type { FrozenVolume, VolumeRef } from '../../../storage/volumes/point-in-time.ts';
 
 type Bytes = AsyncIterable<Uint8Array>;
 
@@ -9,8 +9,8 @@ type Bytes = AsyncIterable<Uint8Array>;
 export type Content =
   /** With `isLive`, apps write to it while it is read. */
   | { readonly volume: FrozenVolume; readonly host: DataHost; readonly isLive?: boolean }
-  /** The files of a volume as an untrusted tar archive. Only the mesh takes it. `onIndexSize` may throw to limit memory. */
-  | { readonly tar: Bytes; readonly onIndexSize?: (sizeBytes: number) => void }
+  /** The files of a volume as an untrusted tar archive, which is stored as it is. `sizeBytes` is their disk space, if that is known. */
+  | { readonly tar: Bytes; readonly volume: VolumeRef & { readonly sizeBytes?: number } }
   /** A path of this host. Only a target takes it. */
   | { readonly hostPath: string }
   /** One file of the backup itself, such as its definition. */
@@ -27,6 +27,8 @@ export interface PutOptions extends Transfer {
   readonly isWithoutOperation?: boolean;
   /** Its quota applies, and the copies stay on the hosts that it may use. */
   readonly stack?: string;
+  /** The stack of the backup, if the content is a database of another stack. Only the backups of one stack share data. */
+  readonly backupStack?: string | undefined;
   /** The disk budget of default backups applies. */
   readonly isDefault?: boolean;
   /** The team's quota does not apply. */

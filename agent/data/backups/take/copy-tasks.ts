@@ -153,6 +153,7 @@ async function copyAndStore(
       const options = {
         backupId: input.backupId,
         stack,
+        backupStack: input.stack,
         isDefault: input.isDefault,
         freedBytes: input.freedBytes,
         isOfMeshBackup: input.stack === undefined,

@@ -66,13 +66,13 @@ export async function uploadBackup(deps: TransferDeps, upload: Upload, file: Arc
 
 async function storeVolume(
   { hostId, view }: TransferDeps,
-  { stack, createdAt, onHeldSize }: Upload,
+  { stack, createdAt }: Upload,
   name: string,
   file: Archive,
   put: Put,
 ) {
   const settings = { sharing: name.includes('@') ? 'per-replica' : 'shared', createdAt } as const;
-  const data = await put({ tar: fromArchiveFile(file), onIndexSize: onHeldSize });
+  const data = await put({ tar: fromArchiveFile(file), volume: { stack, name } });
   return {
     only: [name],
     volumes: [{ ...data, stack, name, hostId, hostName: view.nameOf(hostId), isEmpty: false, settings }],
@@ -100,7 +100,7 @@ async function storeStack(deps: TransferDeps, upload: Upload, file: Archive, put
     wanted.delete(part.index);
     volumes.push({
       ...volume,
-      ...(await put({ tar: part.content, onIndexSize: onHeldSize })),
+      ...(await put({ tar: part.content, volume: { stack, name: volume.name } })),
       stack,
       hostId: deps.hostId,
     });

@@ -72,8 +72,8 @@ export interface Workload {
 export interface Copy {
   readonly kind: 'standby' | 'backup' | 'off-site';
   readonly takenAt: string;
-  /** The hosts that have it. Absent if it is outside the mesh. */
-  readonly hostIds?: readonly HostId[];
+  /** For each of its parts, the hosts that have that part. Absent if it is outside the mesh. */
+  readonly holders?: readonly (readonly HostId[])[];
 }
 
 /** The standby of volumes that fail over together. */

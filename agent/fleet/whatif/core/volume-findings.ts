@@ -44,7 +44,7 @@ function newestCopyFinding(volume: LocalVolume, canHaveStandby: boolean, scenari
   const { key, stack, copies } = volume;
   const survives = (hostId: HostId) => scenario.survivors.some(({ id }) => id === hostId);
   const [newest] = copies
-    .filter(({ hostIds }) => hostIds?.some(survives) ?? true)
+    .filter(({ holders = [] }) => holders.every((hostIds) => hostIds.some(survives)))
     .sort((a, b) => compareText(b.takenAt, a.takenAt));
   const base = {
     kind: 'volume',

@@ -1,6 +1,5 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { BackupOrigin } from '../../../../protocol/schemas/data/backups/backup.ts';
-import type { StoredArchive } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { BlobClaim } from '../../../../protocol/schemas/images/image.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
@@ -9,12 +8,15 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { hiddenBlobRecords } from '../../../images/blobs/records.ts';
 import { backupRecords, meshBackupRecords, seedRecords, walPieceRecords } from '../records.ts';
-import { archivesIn, archivesOf, storedBytesOf } from './archives-of.ts';
+import { archivesIn, blobsOfBackup, distinctBytesOf, fileListsIn, type StoredBlob } from './archives-of.ts';
+import { blobsOfFiles, type FileList, fileLists, filesOf } from './file-lists.ts';
 
 /** The record of a backup can reach a host later than the end of its operation. */
 const AFTER_OPERATION_MS = 5 * 60_000;
 /** An upload has no operation. */
 const UPLOAD_MS = 6 * 3_600_000;
+/** The files of a backup that has failed wait this long for the next attempt. */
+const RESUME_MS = 24 * 3_600_000;
 
 export interface KeptArchive {
   readonly storedBytes: number;
@@ -37,24 +39,40 @@ export function quotaBytesOf(view: CatalogView, stacks: readonly string[]): numb
   const counted = view
     .list(backupRecords.prefix())
     .filter(({ value }) => !value.isDefault && !value.isOfMeshBackup && teams.has(teamOf(view, value)));
-  return storedBytesOf(counted.flatMap(({ value }) => archivesOf(value)));
+  return distinctBytesOf(counted.flatMap(({ value }) => blobsOfBackup(view, value)));
 }
 
-function expiryMsOf(view: CatalogView, { operationId, at }: BlobClaim): number {
+function expiryMsOf(view: CatalogView, { operationId, at }: Pick<BlobClaim, 'operationId' | 'at'>): number {
   if (operationId === undefined) return Date.parse(at) + AFTER_OPERATION_MS;
   const operation = readOperation(view, operationId);
   if (operation === undefined) return Date.parse(at) + UPLOAD_MS;
   return operation.finishedAt === undefined ? Infinity : Date.parse(operation.finishedAt) + AFTER_OPERATION_MS;
 }
 
-/** Returns the archives that a record or a claim keeps. With `hasClaims`, the result also depends on time and on operations. */
+/**
+ * Returns the file lists that no backup refers to, each with the time until which its blobs stay. They stay while its operation runs.
+ * The latest list of a series stays for another day, so that the next backup sends only what that one lacks.
+ */
+export function unrecordedLists(view: CatalogView): { list: FileList; untilMs: number }[] {
+  const volumes = view.list(backupRecords.prefix()).flatMap(({ value }) => value.volumes);
+  const recorded = new Set(fileListsIn(volumes).map(({ id }) => id));
+  const all = fileLists(view);
+  const latest = new Map(all.map((list) => [list.series, list]));
+  return all
+    .filter(({ id }) => !recorded.has(id))
+    .map((list) => ({
+      list,
+      untilMs: expiryMsOf(view, list.claim) + (latest.get(list.series) === list ? RESUME_MS : 0),
+    }));
+}
+
+/** Returns the blobs that a record or a claim keeps. With `hasClaims`, the result also depends on time and on operations. */
 export function keptArchives(view: CatalogView, nowMs: number) {
   const archives = new Map<Digest, KeptArchive>();
-  const keep = (
-    all: readonly Pick<StoredArchive, 'digest' | 'storedBytes'>[],
-    owner: Omit<KeptArchive, 'storedBytes'>,
-  ) => {
-    for (const { digest, storedBytes } of all) archives.set(digest, { storedBytes, ...owner });
+  // A blob that a default backup shares with a manual one counts toward the budget, in whichever order they were taken.
+  const keep = (all: readonly StoredBlob[], owner: Omit<KeptArchive, 'storedBytes'>) => {
+    for (const { digest, storedBytes } of all)
+      if (!archives.get(digest)?.isBudgeted) archives.set(digest, { storedBytes, ...owner });
   };
   const ofStack = (stack?: string, isBudgeted = false) => ({
     team: stack && ownerOf(view, 'stack', stack),
@@ -62,14 +80,20 @@ export function keptArchives(view: CatalogView, nowMs: number) {
     isBudgeted,
   });
   for (const { value } of view.list(seedRecords.prefix())) keep([value.archive], ofStack(value.stack));
-  for (const { value } of view.list(meshBackupRecords.prefix())) keep(archivesOf(value), ofStack());
+  for (const { value } of view.list(meshBackupRecords.prefix())) keep(blobsOfBackup(view, value), ofStack());
   for (const { value } of view.list(backupRecords.prefix()))
-    keep(archivesOf(value), { team: teamOf(view, value), isOfStack: true, isBudgeted: value.isDefault === true });
+    keep(blobsOfBackup(view, value), {
+      team: teamOf(view, value),
+      isOfStack: true,
+      isBudgeted: value.isDefault === true,
+    });
   for (const { value } of view.list(walPieceRecords.prefix()))
     keep(archivesIn([value.data]), { team: teamOf(view, value), isOfStack: true, isBudgeted: true });
   const recorded = archives.size;
   for (const { digest, claim } of view.list(hiddenBlobRecords.prefix()).map(({ value }) => value))
     if (claim && !archives.has(digest) && nowMs < expiryMsOf(view, claim))
       keep([{ digest, storedBytes: claim.sizeBytes }], ofStack(claim.stack, claim.isBudgeted));
-  return { archives, hasClaims: archives.size > recorded };
+  const claimed = unrecordedLists(view).filter(({ untilMs }) => nowMs < untilMs);
+  for (const { list } of claimed) keep(blobsOfFiles(filesOf(list)), ofStack(list.claim.stack, list.claim.isBudgeted));
+  return { archives, hasClaims: archives.size > recorded || claimed.length > 0 };
 }

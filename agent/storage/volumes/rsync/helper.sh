@@ -69,8 +69,11 @@ run_tar() {
     --xattrs-exclude=security.selinux "$@"
 }
 
-# Status 1 means that files changed while tar read them.
-write_tar() { run_tar --create --format=posix --sparse . || [ $? = 1 ]; }
+# Status 1 means that files changed while tar read them. Equal files give equal archives, so that restic stores them once.
+write_tar() {
+  run_tar --create --format=posix --sparse --sort=name --pax-option='exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime' . ||
+    [ $? = 1 ]
+}
 
 # The disk gets each 128 MiB while the next arrives. Otherwise it would idle until the sync at the end.
 read_tar() {

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { Bytes, Name, Timestamp } from '../../foundation/common.ts';
-import { DigestSchema } from '../../images/image.ts';
+import { BlobClaim, DigestSchema } from '../../images/image.ts';
 
 /** A backup has the ULID of the operation that has taken it. */
 export const BackupId = Type.String({ pattern: '^bk_[0-9A-Z]{26}$' });
@@ -21,20 +21,53 @@ export const StoredArchive = Type.Object({
   storedBytes: Bytes,
   /** Its data key, encrypted with the mesh key. */
   encryptedKey: Type.String({ maxLength: 256 }),
-  /** Where the index of its files begins in the blob. */
-  indexAt: Type.Optional(Bytes),
 });
 export type StoredArchive = Type.Static<typeof StoredArchive>;
 
-/** The disk space that a volume needs. Sparse files make it less than its size. */
-const diskBytes = Type.Optional(Bytes);
+/** How many files one record of a file list names. */
+export const FILES_PER_PAGE = 256;
 
-/** Where one volume or one file of a backup is, in one place. The API never returns it. */
+const FileListId = Type.String({ pattern: '^[0-9a-f]{32}$' });
+
+/**
+ * One page of the list of a restic repository's files, which are blobs. Each snapshot of a volume in the mesh has its own list, and
+ * so its own repository. Lists of the same volume name mostly the same blobs.
+ */
+export const FileListPage = Type.Object({
+  id: FileListId,
+  page: Type.Integer({ minimum: 0 }),
+  /** The size of each file, by `TYPE/SHA256`. A file never moves to another page. */
+  files: Type.Record(Type.String({ pattern: '^(config|keys|data|index|snapshots)/[0-9a-f]{64}$' }), Bytes, {
+    maxProperties: FILES_PER_PAGE,
+    additionalProperties: false,
+  }),
+  /** A hash of what was backed up. A new list starts as a copy of the latest one with the same series. */
+  series: Type.String({ maxLength: 64 }),
+  /** The repository's passphrase, encrypted with the mesh key. */
+  encryptedKey: Type.String({ maxLength: 256 }),
+  /** False while restic may still add files. */
+  isComplete: Type.Boolean(),
+  claim: Type.Omit(BlobClaim, ['sizeBytes']),
+});
+export type FileListPage = Type.Static<typeof FileListPage>;
+
+const FileListRef = Type.Object({ id: FileListId, pages: Type.Integer({ minimum: 1, maximum: 4_096 }) });
+export type FileListRef = Type.Static<typeof FileListRef>;
+
+const snapshot = {
+  snapshotId: ResticId,
+  path: Type.String({ maxLength: 2_048 }),
+  /** The disk space that a volume needs. Sparse files make it less than its size. */
+  diskBytes: Type.Optional(Bytes),
+};
+
+/** Where one volume or one file of a backup is, in one place. In the mesh, only volumes are snapshots. The API never returns it. */
 export const DataRef = Type.Union([
-  Type.Object({ place: Type.Literal(IN_MESH), ...StoredArchive.properties, diskBytes }),
-  Type.Object({ place: Name, snapshotId: ResticId, path: Type.String({ maxLength: 2_048 }), diskBytes }),
+  Type.Object({ place: Type.Literal(IN_MESH), ...StoredArchive.properties }),
+  Type.Object({ place: Name, ...snapshot, fileList: Type.Optional(FileListRef) }),
 ]);
 export type DataRef = Type.Static<typeof DataRef>;
+export type SnapshotRef = Extract<DataRef, { snapshotId: string }>;
 
 /** The same content in each place that has it. */
 export const StoredData = Type.Object({

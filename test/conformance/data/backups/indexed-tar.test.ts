@@ -6,9 +6,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, expect, it } from 'vitest';
-import { IndexedTar } from '../../../../agent/data/backups/places/mesh/indexed-tar.ts';
-import { TarIndexer } from '../../../../agent/data/backups/places/mesh/tar-index.ts';
-import { decrypt, encrypt, INDEX_FRAME, KEY_BYTES } from '../../../../agent/storage/archives/encryption.ts';
+import { IndexedTar } from '../../../../agent/data/backups/places/tar/indexed-tar.ts';
+import { indexTar } from '../../../../agent/data/backups/places/tar/tar-index.ts';
 import { sparse } from '../../../framework/bombs/raw-tar.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'shoal-index-'));
@@ -23,22 +22,11 @@ line *'; echo long >d/${LONG}; : >d/empty; ln -s /etc d/link; ln -s ${LONG} d/lo
   echo x >"latin/$(printf '\\377')"
   tar --create --format=posix --sparse --xattrs --blocking-factor=128 --sort=name .`);
 
-let framesRead = 0;
-
 async function store(archive: Buffer): Promise<IndexedTar> {
-  const [key, indexer] = [randomBytes(KEY_BYTES), new TarIndexer()];
   const chunks = Array.from({ length: archive.length / 50_000 + 1 }, (_, at) =>
     archive.subarray(at * 50_000, (at + 1) * 50_000),
   );
-  const frames = await Array.fromAsync(encrypt(indexer.scan(Readable.from(chunks)), key));
-  const index = indexer.finish(frames.map(({ length }) => length));
-  const blob = Buffer.concat([...frames, ...(await Array.fromAsync(encrypt(index, key, INDEX_FRAME)))]);
-  return new IndexedTar(async function* ({ frame, start }) {
-    for await (const { chunk } of decrypt(Readable.from([blob.subarray(start)]), key, frame)) {
-      if (frame < INDEX_FRAME) framesRead += 1;
-      yield chunk;
-    }
-  }, Buffer.concat(frames).length);
+  return new IndexedTar(() => Readable.from(chunks), await indexTar(Readable.from(chunks)));
 }
 
 const stored = await store(tar);
@@ -52,12 +40,6 @@ it.each(['big', 'd/outer', 'd/new\nline *', `d/${LONG}`, 'd/empty', 'd/sparse', 
     expect((await read(path)).equals(readFileSync(join(cwd, 'v', path)))).toBe(true);
   },
 );
-
-it('reads only the frames of a file', async () => {
-  framesRead = 0;
-  await read('d2/x');
-  expect(framesRead).toBe(1);
-});
 
 it('lists hard links and sparse files with their real sizes', async () => {
   expect((await list('')).join()).toBe(
@@ -84,14 +66,13 @@ it('infers the folders of an uploaded archive, and hides what is outside it', as
 });
 
 it.each([randomBytes(200_000), tar.subarray(0, 200_000)])(
-  'stores a broken archive without its entries (%#)',
-  async (archive) =>
-    expect(list('', await store(archive))).rejects.toThrow('damaged or incomplete. Download the whole volume'),
+  'lists no entries of a broken archive (%#)',
+  async (archive) => expect(store(archive)).rejects.toThrow('damaged or incomplete. Download the whole volume'),
 );
 
 it('names the limit that kept an archive from being indexed', async () => {
-  const deep = await store(sh(`tar -c --transform 's,^,${'a/'.repeat(600)},' v/a`));
-  await expect(read('a', deep)).rejects.toThrow('limit of 512 levels');
+  const deep = sh(`tar -c --transform 's,^,${'a/'.repeat(600)},' v/a`);
+  await expect(store(deep)).rejects.toThrow('limit of 512 levels');
 });
 
 it('lists a huge sparse file, but does not download its holes', async () => {

@@ -45,7 +45,7 @@ async function saveMesh(mesh: MemoryMesh, place = 'mesh') {
   return async () => {
     await mesh.advance(2_000);
     mesh.stop();
-    const host = { member: memberOf(mesh, fresh), store: fresh.layers, kinds: recordKinds };
+    const host = { member: memberOf(mesh, fresh), store: fresh.layers, restic: fresh.restic, kinds: recordKinds };
     await replaceRecords(fresh.disk, await mesh.settle(backup.restore(host)));
     for (const key of backup.keys) await fresh.folder('keys').put(key.record.id, encodeJson(key));
     await mesh.restart(FRESH);

@@ -67,7 +67,7 @@ export async function onRestored(
     if (address !== undefined) member.addresses.push(`/ip4/${address}/tcp/7421`);
     await replaceRecords(
       fresh.disk,
-      await mesh.settle(backup.restore({ member, store: fresh.layers, kinds: recordKinds })),
+      await mesh.settle(backup.restore({ member, store: fresh.layers, restic: fresh.restic, kinds: recordKinds })),
     );
     for (const key of backup.keys) await fresh.folder('keys').put(key.record.id, encodeJson(key));
     await mesh.restart(1, restoredAgent);

@@ -110,7 +110,11 @@ it("a backup leaves another team's private cluster, and is still read and writte
     await deployed(mesh, 1, take);
     const barred = otherThan(mesh, host);
     const options = { backupId: latest(mesh).id, stack: 'team', signal };
-    await mesh.settle(barred.services.places.get('mesh').put({ tar: tarOfFiles(new Map()) }, options));
+    await mesh.settle(
+      barred.services.places
+        .get('mesh')
+        .put({ tar: tarOfFiles(new Map()), volume: { stack: 'team', name: 'other' } }, options),
+    );
     expect(await rowOn(mesh, barred)).toBe('saved');
     await mesh.advance(15_000);
     expect(areEmpty()).toBe(true);
@@ -149,7 +153,11 @@ it('default backups stay within their budget, and take no space from others', ()
 it('data that no backup has recorded is freed after its operation', () =>
   withBackup(async (mesh, host) => {
     const options = { backupId: latest(mesh).id, stack: 'team', signal };
-    await mesh.settle(host.services.places.get('mesh').put({ tar: tarOfFiles(new Map()) }, options));
+    await mesh.settle(
+      host.services.places
+        .get('mesh')
+        .put({ tar: tarOfFiles(new Map()), volume: { stack: 'team', name: 'other' } }, options),
+    );
     const blobsAfter = async (minutes: number) => {
       await mesh.advance(minutes * 60_000);
       await deployed(mesh, 1, { kind: 'image.gc', hosts: [host.id], graceMs: 0 });

@@ -23,6 +23,7 @@ import { parseHistoryKey } from '../../../../foundation/mesh/core/records/keys.t
 import type { CatalogRecord } from '../../../../foundation/mesh/core/records/record.ts';
 import {
   backupRecords,
+  fileListRecords,
   meshBackupRecords,
   seedRecords,
   walPieceRecords,
@@ -51,6 +52,7 @@ import { withoutReplicas } from './without-replicas.ts';
 const droppedKinds = [
   walArchiveRecords,
   walPieceRecords,
+  fileListRecords,
   assignmentRecords,
   hostIntentRecords,
   restartRecords,

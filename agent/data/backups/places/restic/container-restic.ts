@@ -6,13 +6,13 @@ import Type from 'typebox';
 import { Value } from 'typebox/value';
 import { ShoalError } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { HostKey, type Repository } from '../../../../../protocol/schemas/data/backup-target.ts';
+import { HostKey } from '../../../../../protocol/schemas/data/backup-target.ts';
 import type { BackupFile } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import { ResticId } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
 import { tryJson } from '../../../../foundation/lib/core/try-json.ts';
 import { parseSftp } from './address.ts';
 import { locate, PROGRAM_FOLDERS } from './find-programs.ts';
-import type { BackupRequest, BackupResult, Restic, ResticSnapshot } from './restic.ts';
+import type { BackupRequest, BackupResult, Repository, Restic, ResticSnapshot } from './restic.ts';
 import { ResticContainers, type ResticOptions, type ResticRun } from './restic-containers.ts';
 import { resticError } from './restic-errors.ts';
 
@@ -22,6 +22,8 @@ const LISTING = { timeoutMs: 10 * 60_000, retriesMax: 5 };
 const TRANSFER = { timeoutMs: 24 * 3_600_000 };
 const OUTPUT_MAX_BYTES = 128 * 1024 ** 2;
 const FORGET_BATCH = 1_000;
+/** Other backups still use the old packs, so rewriting one adds data. The mesh therefore waits until that frees more. */
+const SERVED_PRUNE = ['--max-unused=20%'];
 const VOLUME_PATH = /^\/volumes\/[a-z0-9][^/]*\/\w[^/]*$/;
 
 const Config = Type.Object({ id: ResticId });
@@ -123,7 +125,9 @@ export class ContainerRestic implements Restic {
     if (summary === undefined) throw resticError(repository.address, 'restic printed no summary');
     // restic 0.14 prints a short id.
     const { snapshot_id: id, total_bytes_processed: sizeBytes, data_added: addedBytes } = summary;
-    const snapshotId = Value.Check(ResticId, id) ? id : (await this.#find(repository, id, signal)).id;
+    const known = [...(repository.served?.sizes.keys() ?? [])].find((name) => name.startsWith(`snapshots/${id}`));
+    const longId = known?.slice('snapshots/'.length) ?? id;
+    const snapshotId = Value.Check(ResticId, longId) ? longId : (await this.#find(repository, id, signal)).id;
     return { snapshotId, sizeBytes, addedBytes };
   }
 
@@ -164,18 +168,22 @@ export class ContainerRestic implements Restic {
 
   async restoreVolume(
     repository: Repository,
-    snapshotId: string,
+    snapshot: Pick<ResticSnapshot, 'id' | 'path'>,
     dockerName: string,
     signal: AbortSignal,
   ): Promise<void> {
-    const { path } = await this.#find(repository, snapshotId, signal);
+    const snapshotId = snapshot.id;
+    // Anyone who has the passphrase of a target can write its manifests.
+    const { path } = repository.served ? snapshot : await this.#find(repository, snapshotId, signal);
     if (!VOLUME_PATH.test(path)) throw missingSnapshot(repository, snapshotId);
     const mount = { source: await this.#pathOf(dockerName, signal), target: `/restore${path}`, isWritable: true };
     // The lock keeps a prune out. A restore must also work with read-only keys, a full server, and the lock of a lost mesh.
-    const canLock = await this.open(repository, true, signal).then(
-      () => true,
-      () => false,
-    );
+    const canLock =
+      repository.served === undefined &&
+      (await this.open(repository, true, signal).then(
+        () => true,
+        () => false,
+      ));
     const args = ['restore', '--quiet', '--target=/restore', ...(canLock ? [] : ['--no-lock']), snapshotId];
     await this.#text(repository, { args, mount, ...TRANSFER }, signal);
   }
@@ -188,7 +196,12 @@ export class ContainerRestic implements Restic {
   }
 
   async prune(repository: Repository, signal: AbortSignal): Promise<void> {
-    await this.#text(repository, { args: ['prune', '--quiet'], ...TRANSFER }, signal);
+    const args = ['prune', '--quiet', ...(repository.served ? SERVED_PRUNE : [])];
+    await this.#text(repository, { args, ...TRANSFER }, signal);
+  }
+
+  async rebuildIndex(repository: Repository, signal: AbortSignal): Promise<void> {
+    await this.#text(repository, { args: ['rebuild-index', '--quiet'], ...TRANSFER }, signal);
   }
 
   async check(repository: Repository, part: number, parts: number, signal: AbortSignal): Promise<void> {

@@ -10,8 +10,12 @@ export const paths = {
   /** A small file that shows whether a target can be written to. */
   probe: '/probe',
   volume: (stackId: StackId, name: string) => `/volumes/${stackId}/${name}`,
+  /** A volume that was stored as one tar archive. restic 0.14 can put a stream only in the root. */
+  volumeTar: (stackId: StackId, name: string) => `/${stackId}.${name}.tar`,
   hostPath: (hostName: string, path: string) => `/hosts/${hostName}${path}`,
 } as const;
+
+export const isVolumeTar = (path: string): boolean => /^\/[^/]+\.tar$/.test(path);
 
 /** Says which backup of which mesh wrote a restic snapshot. */
 export interface Origin {

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
+import { totalmem } from 'node:os';
 import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { messageOfError, ShoalError } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import type { Repository } from '../../../../../protocol/schemas/data/backup-target.ts';
 import type { DockerEngine } from '../../../../foundation/docker/dockerode/docker-engine.ts';
 import { type CreateContainer, dockerArch, HELPER_PREFIX } from '../../../../foundation/docker/engine.ts';
 import { deadlineAfter } from '../../../../foundation/lib/deadline-after.ts';
@@ -15,6 +15,8 @@ import { PAUSE_IMAGE } from '../../../../workloads/runtime/core/engine-garbage.t
 import { pauseArchive } from '../../../../workloads/runtime/pause-image.ts';
 import { problemOfRepository } from './address.ts';
 import { findPrograms } from './find-programs.ts';
+import { serveRepository } from './rest-server.ts';
+import type { Repository } from './restic.ts';
 import { isHopeless, isUnreadFile, resticError } from './restic-errors.ts';
 import { CHANNELS, optionsOf, runFiles } from './run-files.ts';
 
@@ -22,7 +24,13 @@ const MEMORY_BYTES = 2 * 1024 ** 3;
 const CACHE_MAX_BYTES = 1024 ** 3;
 /** An eighth of an ordinary container's weight. */
 const CPU_SHARES = 128;
-const GO_SETTINGS = { GOMAXPROCS: '2', GOMEMLIMIT: '1536MiB', RESTIC_PROGRESS_FPS: '0.5' };
+/** Go collects garbage more often near its limit, and exceeds it if it must. Each thread compresses with its own buffers. */
+const GO_SETTINGS = {
+  GOMAXPROCS: totalmem() < 1024 ** 3 ? '1' : '2',
+  GOGC: '50',
+  GOMEMLIMIT: `${Math.min(1_536, Math.round(totalmem() / 5 / 1024 ** 2))}MiB`,
+  RESTIC_PROGRESS_FPS: '0.5',
+};
 const ERROR_TAIL_LENGTH = 16_384;
 /** Longer than the script gives restic to remove its lock. */
 const STOP_MS = 15_000;
@@ -81,10 +89,19 @@ export class ResticContainers {
 
   /** Yields restic's standard output, and then throws unless it has succeeded. */
   async *run(repository: Repository, run: ResticRun, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    const { address } = repository;
-    const problem = problemOfRepository(repository);
-    if (problem !== undefined) throw new ShoalError('invalid-request', problem.message);
+    const { address, served } = repository;
+    if (served === undefined) {
+      const problem = problemOfRepository(repository);
+      if (problem !== undefined) throw new ShoalError('invalid-request', problem.message);
+      return yield* this.#run(address, repository, run, new AbortController(), signal);
+    }
     const ended = new AbortController();
+    using server = await serveRepository(served, (error) => ended.abort(error));
+    yield* this.#run(address, { ...repository, address: server.address }, run, ended, signal);
+  }
+
+  /** @param address names the repository in errors */
+  async *#run(address: string, repository: Repository, run: ResticRun, ended: AbortController, signal: AbortSignal) {
     const stop = AbortSignal.any([signal, ended.signal]);
     const timedOut = () =>
       new ShoalError('timeout', msg('restic.timeout', { address, minutes: run.timeoutMs / 60_000 }));
@@ -124,7 +141,7 @@ export class ResticContainers {
           });
       // The input stays open after its error, because restic would take its end as that of a complete file.
       feed(stdin, run.input).catch((error: unknown) => ended.abort(error));
-      yield* stdout;
+      yield* stdout as AsyncIterable<Uint8Array>;
       const status = await exited;
       stop.throwIfAborted();
       await errorsRead;

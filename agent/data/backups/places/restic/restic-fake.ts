@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { ShoalError } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import type { Repository } from '../../../../../protocol/schemas/data/backup-target.ts';
 import type { BackupFile } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import { itemsOfTexts } from '../../../../../protocol/storage/seed-archive.ts';
 import type { FakeEngine } from '../../../../foundation/docker/engine-fake.ts';
@@ -10,16 +9,12 @@ import type { Clock } from '../../../../foundation/lib/clock.ts';
 import { pause } from '../../../../foundation/lib/pause.ts';
 import { tarOfFiles } from '../../../../storage/volumes/volume-files-fake.ts';
 import { pathWithin } from '../file-paths.ts';
-import type { BackupRequest, BackupResult, Restic, ResticSnapshot } from './restic.ts';
+import type { BackupRequest, BackupResult, Repository, Restic, ResticSnapshot } from './restic.ts';
 import { resticError } from './restic-errors.ts';
+import { FakeServedRepository, type FakeSnapshot } from './served-repository-fake.ts';
 
 const STALE_MS = 30 * 60_000;
 const FAKE_HOST_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFakeFakeFakeFakeFakeFakeFakeFakeFakeFakeFak';
-
-export interface FakeSnapshot extends ResticSnapshot {
-  /** A stream, or the files of a volume or host path. */
-  readonly content: Uint8Array | ReadonlyMap<string, string>;
-}
 
 interface FakeLock {
   readonly isExclusive: boolean;
@@ -59,6 +54,8 @@ export class FakeRestic implements Restic {
   isCutOff = false;
   /** How long a backup, restore, prune or check takes. */
   transferMs = 200;
+  /** How long a backup or restore takes with a repository in the mesh. */
+  servedMs = 0;
   /** The files of this host's paths. */
   readonly hostPaths = new Map<string, Map<string, string>>();
   readonly #engine: FakeEngine;
@@ -89,7 +86,9 @@ export class FakeRestic implements Restic {
     return isWriting ? this.#locked(repository, false, 0, signal, ({ id }) => id) : this.#open(repository).id;
   }
 
-  async init(repository: Repository): Promise<void> {
+  async init(repository: Repository, signal: AbortSignal): Promise<void> {
+    const served = this.#served(repository, signal);
+    if (served !== undefined) return served.init();
     const { address, passphrase } = repository;
     this.#connect(repository);
     if (this.server.repositories.has(address)) throw resticError(address, 'config file already exists');
@@ -107,11 +106,17 @@ export class FakeRestic implements Restic {
     { source, path, tags, onProgress }: BackupRequest,
     signal: AbortSignal,
   ): Promise<BackupResult> {
-    this.#open(repository);
+    const served = this.#served(repository, signal);
+    if (served === undefined) this.#open(repository);
     const content = 'chunks' in source ? Buffer.concat(await Array.fromAsync(source.chunks)) : this.#copyFolder(source);
     if (content === undefined) throw resticError(repository.address, `${path} does not exist`);
     const sizeBytes = content instanceof Map ? [...content.values()].join('').length : content.length;
     onProgress?.(Math.floor(sizeBytes / 2));
+    if (served !== undefined) {
+      const time = new Date(this.#clock.nowMs()).toISOString();
+      const wait = (packs: number) => this.#wait(this.servedMs / packs, signal);
+      return { ...(await served.backUp({ time, path, tags, content }, wait)), sizeBytes };
+    }
     return this.#locked(repository, false, this.transferMs, signal, ({ snapshots }) => {
       const id = this.server.newId();
       snapshots.set(id, { id, time: new Date(this.#clock.nowMs()).toISOString(), path, tags, content });
@@ -128,8 +133,13 @@ export class FakeRestic implements Restic {
     return [...this.#open(repository).snapshots.values()].map(({ content: _content, ...snapshot }) => snapshot);
   }
 
-  async *list(repository: Repository, snapshotId: string, path: string): AsyncIterable<BackupFile> {
-    const { content, path: root, time: modifiedAt } = this.#snapshot(repository, snapshotId);
+  async *list(
+    repository: Repository,
+    snapshotId: string,
+    path: string,
+    signal: AbortSignal,
+  ): AsyncIterable<BackupFile> {
+    const { content, path: root, time: modifiedAt } = await this.#load(repository, snapshotId, signal);
     for (const { entry } of content instanceof Uint8Array ? [] : itemsOfTexts(Object.fromEntries(content))) {
       const full = posix.join(root, entry.path);
       const type = entry.kind === 'file' ? 'file' : 'directory';
@@ -139,8 +149,13 @@ export class FakeRestic implements Restic {
     }
   }
 
-  async *read(repository: Repository, snapshotId: string, path: string): AsyncIterable<Uint8Array> {
-    const { content, path: root } = this.#snapshot(repository, snapshotId);
+  async *read(
+    repository: Repository,
+    snapshotId: string,
+    path: string,
+    signal: AbortSignal,
+  ): AsyncIterable<Uint8Array> {
+    const { content, path: root } = await this.#load(repository, snapshotId, signal);
     if (content instanceof Uint8Array && root === path) return yield content;
     const files = new Map<string, string>();
     for (const [name, text] of content instanceof Uint8Array ? [] : content) {
@@ -154,15 +169,22 @@ export class FakeRestic implements Restic {
 
   async restoreVolume(
     repository: Repository,
-    snapshotId: string,
+    { id }: Pick<ResticSnapshot, 'id'>,
     dockerName: string,
     signal: AbortSignal,
   ): Promise<void> {
-    const restore = () => {
-      const { content } = this.#snapshot(repository, snapshotId);
+    const write = ({ content }: FakeSnapshot) => {
       if (content instanceof Uint8Array) throw resticError(repository.address, 'not a volume');
-      if (this.server.fault === 'damaged') throw resticError(repository.address, 'ciphertext verification failed');
       for (const [path, text] of content) this.#files(dockerName).set(path, text);
+    };
+    if (repository.served !== undefined) {
+      await this.#wait(this.servedMs, signal);
+      return write(await this.#load(repository, id, signal));
+    }
+    const restore = () => {
+      const snapshot = this.#snapshot(repository, id);
+      if (this.server.fault === 'damaged') throw resticError(repository.address, 'ciphertext verification failed');
+      write(snapshot);
     };
     const canLock = await this.open(repository, true, signal).then(
       () => true,
@@ -178,10 +200,16 @@ export class FakeRestic implements Restic {
     });
   }
 
-  prune(repository: Repository, signal: AbortSignal): Promise<void> {
+  async prune(repository: Repository, signal: AbortSignal): Promise<void> {
+    const served = this.#served(repository, signal);
+    if (served !== undefined) return served.prune();
     return this.#locked(repository, true, this.transferMs, signal, (stored) => {
       stored.prunes += 1;
     });
+  }
+
+  async rebuildIndex(repository: Repository, signal: AbortSignal): Promise<void> {
+    return this.#served(repository, signal)?.rebuildIndex() ?? this.#locked(repository, true, 0, signal, () => {});
   }
 
   check(repository: Repository, _part: number, _parts: number, signal: AbortSignal): Promise<void> {
@@ -197,6 +225,20 @@ export class FakeRestic implements Restic {
   async unlock(repository: Repository): Promise<void> {
     const { locks } = this.#open(repository);
     for (const lock of locks) if (this.#clock.nowMs() - (lock.abandonedAtMs ?? Infinity) > STALE_MS) locks.delete(lock);
+  }
+
+  #served({ served, passphrase }: Repository, signal: AbortSignal): FakeServedRepository | undefined {
+    if (this.isMissing) throw new ShoalError('not-ready', msg('restic.program-missing', { program: 'restic' }));
+    return served && new FakeServedRepository(served, passphrase, signal);
+  }
+
+  async #load(repository: Repository, id: string, signal: AbortSignal): Promise<FakeSnapshot> {
+    return this.#served(repository, signal)?.snapshot(id) ?? this.#snapshot(repository, id);
+  }
+
+  async #wait(durationMs: number, signal: AbortSignal): Promise<void> {
+    if (durationMs > 0) await pause(this.#clock, Math.ceil(durationMs), signal);
+    if (signal.aborted) throw new ShoalError('interrupted', msg('volume-files.cancelled'));
   }
 
   async #locked<T>(

@@ -1,5 +1,27 @@
-import type { Repository } from '../../../../../protocol/schemas/data/backup-target.ts';
+import type { Digest } from '../../../../../protocol/digest.ts';
+import type { Repository as TargetRepository } from '../../../../../protocol/schemas/data/backup-target.ts';
 import type { BackupFile } from '../../../../../protocol/schemas/data/backups/backup.ts';
+import type { Archive } from '../../../../foundation/lib/archive-file.ts';
+import type { ByteRange } from '../../../../images/blobs/private-blobs.ts';
+import type { StoredBlob } from '../../../../storage/archives/core/archives-of.ts';
+
+/** The files of a repository that this process serves to restic. Their errors end restic's run, and are passed on. */
+export interface ServedFiles {
+  /** The size of each file, by `TYPE/SHA256`. restic adds and removes entries. A removal deletes no content. */
+  readonly sizes: Map<string, number>;
+  /** The size at which restic starts a new pack file. */
+  readonly packBytes?: number;
+  read(blob: StoredBlob, range: ByteRange, signal: AbortSignal): Archive;
+  /** Stores the content of a new file, and returns its digest. */
+  write(
+    file: { readonly type: string; readonly sizeBytes: number },
+    content: Archive,
+    signal: AbortSignal,
+  ): Promise<Digest>;
+}
+
+/** The repository of a target, or one in the blob store. That one needs no locks, because no other restic sees its changes. */
+export type Repository = TargetRepository & { readonly served?: ServedFiles };
 
 export interface ResticSnapshot {
   readonly id: string;
@@ -61,10 +83,17 @@ export interface Restic {
    * Restores the snapshot of a volume into an empty Docker volume, and syncs it to disk. Owners, modes, links, extended attributes and
    * holes are kept. The files are treated as hostile. After a failure, the volume has part of them.
    */
-  restoreVolume(repository: Repository, snapshotId: string, dockerName: string, signal: AbortSignal): Promise<void>;
+  restoreVolume(
+    repository: Repository,
+    snapshot: Pick<ResticSnapshot, 'id' | 'path'>,
+    dockerName: string,
+    signal: AbortSignal,
+  ): Promise<void>;
   /** Deletes snapshots. `prune` frees their data. */
   forget(repository: Repository, snapshotIds: readonly string[], signal: AbortSignal): Promise<void>;
   prune(repository: Repository, signal: AbortSignal): Promise<void>;
+  /** Makes the index match the pack files: it adds those of an interrupted backup, and drops those that are gone. */
+  rebuildIndex(repository: Repository, signal: AbortSignal): Promise<void>;
   /** Checks the structure, and reads part `part` (from 1) of `parts` of the data. @throws ShoalError conflict if it is damaged */
   check(repository: Repository, part: number, parts: number, signal: AbortSignal): Promise<void>;
   /** Removes the locks that have not been renewed for 30 minutes. A running restic renews its lock every 5 minutes. */

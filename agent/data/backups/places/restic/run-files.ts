@@ -1,6 +1,6 @@
-import type { Repository } from '../../../../../protocol/schemas/data/backup-target.ts';
 import { parseSftp } from './address.ts';
 import { RUN_RESTIC_SH } from './programs/generated.ts';
+import type { Repository } from './restic.ts';
 
 /** The agent listens on a socket of each of these names in `/work`. */
 export const CHANNELS = ['stdin', 'stdout', 'stderr', 'alive'] as const;
@@ -55,8 +55,12 @@ export function runFiles(
 }
 
 /** Returns the options that make restic use those files. */
-export const optionsOf = ({ address, caCertificate }: Repository): string[] => [
-  '--cache-dir=/cache',
+export const optionsOf = ({ address, caCertificate, served }: Repository): string[] => [
+  // restic deletes from its cache what the repository lacks, and each run may see other files of a served one.
+  served ? '--cache-dir=/tmp/cache' : '--cache-dir=/cache',
+  // restic fills one pack in a temporary file for each connection.
+  ...(served ? ['--option=rest.connections=3'] : []),
+  ...(served?.packBytes ? [`--pack-size=${Math.ceil(served.packBytes / 1024 ** 2)}`] : []),
   // Without -E, restic may exit before it has passed on why ssh failed.
   ...(parseSftp(address) ? ['--option=sftp.command=ssh -E /tmp/stderr -F /work/ssh_config target -s sftp'] : []),
   ...(caCertificate ? ['--cacert=/work/ca'] : []),

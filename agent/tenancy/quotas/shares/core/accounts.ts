@@ -84,7 +84,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ),
   ...each('authorities uploadedcerts meshkeys sshhostkey allowlists networkexceptions', byAdmins),
   ...each('buckets bucketobjects dnschallenges dnschecks dnssyncs', byAdmins),
-  ...each('backupstates backupdeletions meshbackups', byAdmins),
+  ...each('backupstates backupdeletions meshbackups backupfiles', byAdmins),
   // These are small, and there is one per user or route, or a fixed number.
   ...each('passwords certificates orders hiddenblobs floatingfailures cancellations', byAdmins),
   ...each('secondfactors codeattempts usedrecoverycodes lastsignins sessionorigins', byAdmins),

@@ -5,11 +5,10 @@ import { msg } from '../../../../../protocol/messages/message.ts';
 import type { BackupFile } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import { formatBytes } from '../../../../../protocol/units.ts';
 import type { Archive } from '../../../../foundation/lib/archive-file.ts';
-import { INDEX_FRAME } from '../../../../storage/archives/encryption.ts';
 import { noFile, notAFile, pathWithin, requireExactName } from '../file-paths.ts';
 import type { Place } from '../place.ts';
-import { type OpenAt, TarCursor } from './tar-cursor.ts';
-import { type IndexEntry, onlyWholeVolume, readEntries, readFrameSizes } from './tar-index.ts';
+import { TarCursor } from './tar-cursor.ts';
+import { type IndexEntry, onlyWholeVolume, readEntries, type TarIndex } from './tar-index.ts';
 
 /** The memory for the files that the hard links of one request point to. Each takes its names and `TARGET_BYTES`. */
 const TARGETS_BYTES_MAX = 16 * 1024 ** 2;
@@ -22,14 +21,12 @@ const leaves = (folder: string, { linkname = '' }: IndexEntry) => !pathWithin(fo
 
 /** Lists and reads the files of a stored tar archive through its index. Paths are only compared, so no link can be followed. */
 export class IndexedTar {
-  readonly #openAt: OpenAt;
-  readonly #openIndex: () => Archive;
+  readonly #open: () => Archive;
+  readonly #index: TarIndex;
 
-  /** @throws ShoalError conflict if there is no index */
-  constructor(openAt: OpenAt, indexAt: number | undefined) {
-    if (indexAt === undefined) throw unreadable();
-    this.#openAt = openAt;
-    this.#openIndex = () => openAt({ frame: INDEX_FRAME, start: indexAt });
+  constructor(open: () => Archive, index: TarIndex) {
+    this.#open = open;
+    this.#index = index;
   }
 
   async *list(path: string): AsyncGenerator<BackupFile> {
@@ -71,12 +68,12 @@ export class IndexedTar {
   }
 
   async *#file(entry: IndexEntry): Archive {
-    await using cursor = new TarCursor(this.#openAt, await readFrameSizes(this.#openIndex()));
+    await using cursor = new TarCursor(this.#open);
     yield* cursor.contentOf(entry);
   }
 
   async *#folder(folder: string): AsyncGenerator<TarItem> {
-    await using cursor = new TarCursor(this.#openAt, await readFrameSizes(this.#openIndex()));
+    await using cursor = new TarCursor(this.#open);
     const nameOf = (path: string) => `./${pathWithin(folder, path) ?? ''}`;
     for await (const entry of this.#entriesIn(folder, (link) => leaves(folder, link))) {
       const { path, type, mode, uid, gid, mtimeMs, size, linkname = '' } = entry;
@@ -99,14 +96,14 @@ export class IndexedTar {
       if (heldBytes > TARGETS_BYTES_MAX)
         throw onlyWholeVolume(msg('archives.too-many-links', { max: formatBytes(TARGETS_BYTES_MAX) }));
     };
-    for await (const entry of readEntries(this.#openIndex(), isInside)) {
+    for await (const entry of readEntries(this.#index, isInside)) {
       const target = targetOf(entry);
       if (target === undefined || targets.has(target)) continue;
       hold(TARGET_BYTES + target.length);
       targets.set(target, undefined);
     }
     // A target always comes before its links.
-    for await (const entry of readEntries(this.#openIndex(), (path) => isInside(path) || targets.has(path))) {
+    for await (const entry of readEntries(this.#index, (path) => isInside(path) || targets.has(path))) {
       if (targets.has(entry.path)) {
         hold(entry.path.length + (entry.linkname?.length ?? 0));
         targets.set(entry.path, entry);

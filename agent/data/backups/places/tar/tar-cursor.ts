@@ -4,21 +4,14 @@ import type { Archive } from '../../../../foundation/lib/archive-file.ts';
 import { CHUNK_BYTES, corrupt } from '../../../../storage/archives/encryption.ts';
 import type { IndexEntry } from './tar-index.ts';
 
-/** Reading this much costs about as much as a new request. */
-const SKIP_BYTES = 4 * CHUNK_BYTES;
-
-export type OpenAt = (from: { frame: number; start: number }) => Archive;
-
-/** Reads files of a stored tar archive, one at a time. Files that follow each other share a request. */
+/** Reads files of a stored tar archive, one at a time. restic cannot seek in it, so going back starts it again. */
 export class TarCursor {
-  readonly #openAt: OpenAt;
-  readonly #frameSizes: readonly number[];
+  readonly #open: () => Archive;
   #reader: ByteReader | undefined;
   #at = 0;
 
-  constructor(openAt: OpenAt, frameSizes: readonly number[]) {
-    this.#openAt = openAt;
-    this.#frameSizes = frameSizes;
+  constructor(open: () => Archive) {
+    this.#open = open;
   }
 
   async *contentOf({ at, size, isSparse }: IndexEntry): Archive {
@@ -32,14 +25,16 @@ export class TarCursor {
   }
 
   async #seek(at: number): Promise<void> {
-    if (this.#reader === undefined || at < this.#at || at > this.#at + SKIP_BYTES) {
+    if (this.#reader === undefined || at < this.#at) {
       await this[Symbol.asyncDispose]();
-      const frame = Math.floor(at / CHUNK_BYTES);
-      const start = this.#frameSizes.slice(0, frame).reduce((sum, size) => sum + size, 0);
-      this.#reader = new ByteReader(this.#openAt({ frame, start }));
-      this.#at = frame * CHUNK_BYTES;
+      this.#reader = new ByteReader(this.#open());
+      this.#at = 0;
     }
-    await this.#read(at - this.#at);
+    while (this.#at < at) {
+      const { length } = await this.#reader.readSome(at - this.#at);
+      if (length === 0) throw corrupt();
+      this.#at += length;
+    }
   }
 
   async #read(sizeBytes: number): Promise<Buffer> {

@@ -1,0 +1,136 @@
+import type { Digest } from '../../../../../protocol/digest.ts';
+import { ShoalError } from '../../../../../protocol/errors.ts';
+import { msg } from '../../../../../protocol/messages/message.ts';
+import type { FileListRef } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
+import type { Archive } from '../../../../foundation/lib/archive-file.ts';
+import { type ArchiveOwner, explainStoreError } from '../../../../storage/archives/archive-store.ts';
+import { storedBytesOf } from '../../../../storage/archives/core/archives-of.ts';
+import { dropListWrites } from '../../../../storage/archives/core/drop-writes.ts';
+import {
+  blobsOfFiles,
+  type FileListHead,
+  nameOfFile,
+  pageCountOf,
+  pageWrite,
+  type RepositoryFiles,
+} from '../../../../storage/archives/core/file-lists.ts';
+import { fileListRecords } from '../../../../storage/archives/records.ts';
+import type { PlacesDeps } from '../deps.ts';
+import type { ServedFiles } from '../restic/restic.ts';
+
+/** restic waits while this many files have yet to reach a second host. */
+const UNREPLICATED_MAX = 4;
+/** So many pages fit in one message. */
+const PAGES_PER_WRITE = 8;
+
+export interface DraftOptions {
+  readonly head: FileListHead;
+  readonly owner: ArchiveOwner;
+  /** The files that it starts with. */
+  readonly base: RepositoryFiles;
+  /** Those of them that an earlier backup has paid for. */
+  readonly paid: RepositoryFiles;
+  readonly packBytes: number;
+}
+
+/** The repository of a backup that is being taken. Each file is listed in the catalog, and then replicated. */
+export class DraftRepository implements ServedFiles {
+  readonly sizes: Map<string, number>;
+  readonly packBytes: number;
+  readonly read: ServedFiles['read'];
+  readonly #deps: PlacesDeps;
+  readonly #options: DraftOptions;
+  /** Every file that it has had, in the order of the pages. */
+  readonly #listed: [name: string, sizeBytes: number][];
+  readonly #replications = new Set<Promise<void>>();
+  #failure: unknown;
+
+  constructor(deps: PlacesDeps, options: DraftOptions) {
+    this.#deps = deps;
+    this.#options = options;
+    this.sizes = new Map(options.base);
+    this.#listed = [...options.base];
+    this.packBytes = options.packBytes;
+    this.read = deps.archiveReader.rangeReader();
+  }
+
+  get ref(): FileListRef {
+    return { id: this.#options.head.id, pages: pageCountOf(this.#listed.length) };
+  }
+
+  /** The size of the files that no earlier backup has. */
+  get addedBytes(): number {
+    return storedBytesOf(blobsOfFiles(new Map([...this.sizes].filter(([name]) => !this.#options.paid.has(name)))));
+  }
+
+  /** Lists the files that it starts with, so that they stay if their backup is deleted meanwhile. */
+  begin(): Promise<void> {
+    return this.#writePages(this.#options.head, () => true);
+  }
+
+  /** @throws ShoalError disk-full, quota-exceeded, not-replicated */
+  async write(
+    { type, sizeBytes }: { type: string; sizeBytes: number },
+    content: Archive,
+    signal: AbortSignal,
+  ): Promise<Digest> {
+    const { archiveStore, privateBlobs, steward } = this.#deps;
+    const { head, owner } = this.#options;
+    await this.#replicated(UNREPLICATED_MAX - 1, signal);
+    // The budget already counts the files that are listed. A quota counts only those of finished backups.
+    const full = await archiveStore.checkRoom(
+      { ...owner, freedBytes: (owner.freedBytes ?? 0) - this.addedBytes },
+      sizeBytes,
+    );
+    using blob = await privateBlobs.writeEncrypted(content).catch(explainStoreError);
+    signal.throwIfAborted();
+    const page = pageCountOf(this.#listed.push([nameOfFile(type, blob.digest), blob.sizeBytes])) - 1;
+    await steward.change(fileListRecords.prefix(head.id), () => [pageWrite(head, this.#listed, page)]);
+    const replication = archiveStore
+      .replicate(blob, full)
+      .catch((error: unknown) => {
+        this.#failure ??= error;
+      })
+      .finally(() => this.#replications.delete(replication));
+    this.#replications.add(replication);
+    return blob.digest;
+  }
+
+  /**
+   * Waits until two hosts have each file, and completes the list without the files that restic has removed.
+   *
+   * @throws ShoalError not-replicated, or host-unreachable if a file of the previous backup has been lost meanwhile
+   */
+  async complete(signal: AbortSignal): Promise<void> {
+    await this.#replicated(0, signal);
+    const blobs = blobsOfFiles(this.sizes).map(({ digest, storedBytes }) => ({ digest, sizeBytes: storedBytes }));
+    const lost = await this.#deps.meshBlobs.replication.ensureReplicated(blobs).catch(explainStoreError);
+    if (lost.length > 0) throw new ShoalError('host-unreachable', msg('archives.base-lost'));
+    signal.throwIfAborted();
+    await this.#writePages({ ...this.#options.head, isComplete: true }, (name) => this.sizes.has(name));
+  }
+
+  /** Deletes the list, which frees the files that no other backup has. */
+  discard(): Promise<void> {
+    return this.#deps.steward.change(fileListRecords.prefix(this.ref.id), () => dropListWrites(this.ref));
+  }
+
+  async #writePages(head: FileListHead, isKept: (name: string) => boolean): Promise<void> {
+    const { id, pages } = this.ref;
+    const writes = Array.from({ length: pages }, (_, page) => pageWrite(head, this.#listed, page, isKept));
+    for (let start = 0; start < pages; start += PAGES_PER_WRITE)
+      await this.#deps.steward.change(fileListRecords.prefix(id), () => writes.slice(start, start + PAGES_PER_WRITE));
+  }
+
+  /** Waits until at most `max` files are being replicated. @throws the first error of a replication */
+  async #replicated(max: number, signal: AbortSignal): Promise<void> {
+    const aborted = Promise.withResolvers<void>();
+    const onAbort = () => aborted.resolve();
+    signal.addEventListener('abort', onAbort);
+    while (this.#replications.size > max && this.#failure === undefined && !signal.aborted)
+      await Promise.race([...this.#replications, aborted.promise]);
+    signal.removeEventListener('abort', onAbort);
+    signal.throwIfAborted();
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+}
