@@ -14,7 +14,7 @@ import type { ServedFiles } from '../../../agent/data/backups/places/restic/rest
 import { ResticPlace } from '../../../agent/data/backups/places/restic/restic-place.ts';
 import { TarIndexes } from '../../../agent/data/backups/places/tar/tar-index.ts';
 import { DockerEngine } from '../../../agent/foundation/docker/dockerode/docker-engine.ts';
-import { systemClock } from '../../../agent/foundation/lib/clock.ts';
+import { systemClock } from '../../../agent/foundation/lib/system-clock.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';

@@ -1,7 +1,5 @@
-import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { ShoalError } from '../../../../../protocol/errors.ts';
@@ -21,20 +19,19 @@ const LOCKS_MAX = 16;
 const CONNECTIONS_MAX = 64;
 
 /**
- * Serves one repository to one run of restic, on the loopback interface and with a random password. The protocol is restic's REST
+ * Serves one repository to one run of restic, on a Unix socket that only its container can reach. The protocol is restic's REST
  * backend, version 2: https://restic.readthedocs.io/en/stable/100_references.html#rest-backend
  *
  * @param onError gets the first error of `files`. Stop restic then, because it would retry for minutes.
  */
-export async function serveRepository(files: ServedFiles, onError: (error: unknown) => void) {
+export async function serveRepository(
+  socketPath: string,
+  files: ServedFiles,
+  onError: (error: unknown) => void,
+): Promise<Disposable> {
   const closed = new AbortController();
-  const credentials = `restic:${randomBytes(24).toString('hex')}`;
-  const expected = Buffer.from(`Basic ${Buffer.from(credentials).toString('base64')}`);
   const handler = new RestHandler(files, closed.signal);
   const server = createServer({ requestTimeout: 0 }, (request, response) => {
-    const given = Buffer.from(request.headers.authorization ?? '');
-    if (given.length !== expected.length || !timingSafeEqual(given, expected))
-      return void response.writeHead(401, { connection: 'close' }).end();
     handler.handle(request, response).catch((error: unknown) => {
       // Any other error is that of a connection that restic has closed.
       if (error instanceof ShoalError && !closed.signal.aborted) onError(error);
@@ -44,10 +41,8 @@ export async function serveRepository(files: ServedFiles, onError: (error: unkno
   server.maxConnections = CONNECTIONS_MAX;
   // restic does not repeat an upload at once if its idle connection has just been closed.
   server.keepAliveTimeout = 0;
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await once(server.listen(socketPath), 'listening');
   return {
-    /** It contains the password. */
-    address: `rest:http://${credentials}@127.0.0.1:${(server.address() as AddressInfo).port}/`,
     [Symbol.dispose]() {
       closed.abort();
       server.close();

@@ -18,7 +18,7 @@ import { findPrograms } from './find-programs.ts';
 import { serveRepository } from './rest-server.ts';
 import type { Repository } from './restic.ts';
 import { isHopeless, isUnreadFile, resticError } from './restic-errors.ts';
-import { CHANNELS, optionsOf, runFiles } from './run-files.ts';
+import { CHANNELS, optionsOf, REST_SOCKET, runFiles } from './run-files.ts';
 
 const MEMORY_BYTES = 2 * 1024 ** 3;
 const CACHE_MAX_BYTES = 1024 ** 3;
@@ -63,7 +63,7 @@ export interface ResticRun {
   readonly isLive?: boolean;
 }
 
-/** Runs the host's restic in containers that have the host's network, a memory limit and a low CPU weight, and see none of its files. */
+/** Runs the host's restic in containers that have a memory limit and a low CPU weight, and see none of its files. Only those for a target have a network. */
 export class ResticContainers {
   readonly #options: Required<ResticOptions>;
   #running = 0;
@@ -90,18 +90,9 @@ export class ResticContainers {
   /** Yields restic's standard output, and then throws unless it has succeeded. */
   async *run(repository: Repository, run: ResticRun, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const { address, served } = repository;
-    if (served === undefined) {
-      const problem = problemOfRepository(repository);
-      if (problem !== undefined) throw new ShoalError('invalid-request', problem.message);
-      return yield* this.#run(address, repository, run, new AbortController(), signal);
-    }
+    const problem = served ? undefined : problemOfRepository(repository);
+    if (problem !== undefined) throw new ShoalError('invalid-request', problem.message);
     const ended = new AbortController();
-    using server = await serveRepository(served, (error) => ended.abort(error));
-    yield* this.#run(address, { ...repository, address: server.address }, run, ended, signal);
-  }
-
-  /** @param address names the repository in errors */
-  async *#run(address: string, repository: Repository, run: ResticRun, ended: AbortController, signal: AbortSignal) {
     const stop = AbortSignal.any([signal, ended.signal]);
     const timedOut = () =>
       new ShoalError('timeout', msg('restic.timeout', { address, minutes: run.timeoutMs / 60_000 }));
@@ -112,7 +103,7 @@ export class ResticContainers {
     await using stack = new AsyncDisposableStack();
     stack.defer(() => clearTimeout(timer));
     try {
-      const { sockets, exited, logs } = await this.#start(repository, run, stack, stop);
+      const { sockets, exited, logs } = await this.#start(repository, run, { stack, ended }, stop);
       const [stdin, stdout, stderr, alive] = sockets;
       if (!stdin || !stdout || !stderr || !alive) throw resticError(address, await logs());
       const interrupt = () => {
@@ -141,7 +132,7 @@ export class ResticContainers {
           });
       // The input stays open after its error, because restic would take its end as that of a complete file.
       feed(stdin, run.input).catch((error: unknown) => ended.abort(error));
-      yield* stdout as AsyncIterable<Uint8Array>;
+      yield* stdout;
       const status = await exited;
       stop.throwIfAborted();
       await errorsRead;
@@ -160,7 +151,13 @@ export class ResticContainers {
     }
   }
 
-  async #start(repository: Repository, { args, mount }: ResticRun, stack: AsyncDisposableStack, signal: AbortSignal) {
+  async #start(
+    repository: Repository,
+    { args, mount }: ResticRun,
+    { stack, ended }: { readonly stack: AsyncDisposableStack; readonly ended: AbortController },
+    signal: AbortSignal,
+  ) {
+    const { served } = repository;
     const { engine, directory, proxies, programFolders } = this.#options;
     const programs = await findPrograms(programFolders, repository.address.startsWith('sftp:'));
     this.#running += 1;
@@ -177,6 +174,7 @@ export class ResticContainers {
       await writeFile(join(folder, name), content, { mode: 0o600 });
     const connections = [];
     for (const name of CHANNELS) connections.push((await listen(join(folder, name), stack)).connection);
+    if (served) stack.use(await serveRepository(join(folder, REST_SOCKET), served, (error) => ended.abort(error)));
     if ((await engine.findImage(PAUSE_IMAGE, signal)) === undefined)
       await engine.importImage(PAUSE_IMAGE, pauseArchive(dockerArch(process.arch)), signal);
     const request: CreateContainer = {
@@ -186,7 +184,7 @@ export class ResticContainers {
       command: [...args, ...optionsOf(repository)],
       env: { ...programs.env, HOME: '/tmp', VOLUME: mount?.target ?? '' },
       labels: {},
-      network: 'host',
+      network: served ? 'none' : 'host',
       ports: [],
       volumes: [],
       files: [

@@ -5,6 +5,10 @@ import type { Repository } from './restic.ts';
 /** The agent listens on a socket of each of these names in `/work`. */
 export const CHANNELS = ['stdin', 'stdout', 'stderr', 'alive'] as const;
 
+/** The agent serves a repository of the mesh on this socket in `/work`. `run-restic.sh` forwards a port to it. */
+export const REST_SOCKET = 'rest';
+const REST_ADDRESS = 'rest:http://127.0.0.1:8000/';
+
 const ROOT_USER = 'root:x:0:0::/tmp:/bin/sh\n';
 
 /** Returns the files of `/work`, by name. Secrets reach restic only through them, so that `docker inspect` shows none. */
@@ -15,9 +19,10 @@ export function runFiles(
   const { address, region, caCertificate, passphrase, accessKeyId, secretAccessKey, hostKey, sshPrivateKey } =
     repository;
   const sftp = parseSftp(address);
+  const location = repository.served ? REST_ADDRESS : address;
   const env = {
     ...variables,
-    RESTIC_REPOSITORY: sftp ? `sftp:target:${sftp.path}` : address,
+    RESTIC_REPOSITORY: sftp ? `sftp:target:${sftp.path}` : location,
     RESTIC_PASSWORD_FILE: '/work/passphrase',
     AWS_ACCESS_KEY_ID: accessKeyId,
     AWS_SECRET_ACCESS_KEY: secretAccessKey,

@@ -6,6 +6,11 @@ while IFS= read -r line; do export "$line"; done </work/env
 sparse=
 cd /tmp && mkfifo stdin stdout stderr || exit 1
 if [ "$1" = restore ] && restic help restore | grep -q -e --sparse; then sparse=yes; set -- "$@" --sparse; fi
+# restic 0.14 cannot connect to a Unix socket.
+if [ -S /work/rest ]; then
+  socat -b 262144 TCP4-LISTEN:8000,bind=127.0.0.1,fork,nodelay UNIX-CONNECT:/work/rest &
+  socat -u /dev/null TCP4:127.0.0.1:8000,retry=1000,interval=0.01 || exit 1
+fi
 socat -u -b 262144 UNIX-CONNECT:/work/stdin - >stdin &
 socat -u -b 262144 - UNIX-CONNECT:/work/stdout <stdout & out=$!
 socat -u - UNIX-CONNECT:/work/stderr <stderr & err=$!
