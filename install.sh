@@ -87,7 +87,7 @@ Installer settings:
   SHOAL_TOKEN_FILE            File that contains the join token
   SHOAL_NODE_MIRROR           A mirror of https://nodejs.org/dist, for a build from a checkout
   INSTALL_SHOAL_NODE_MODULES  A node_modules directory that npm ci created from the same package-lock.json.
-                              Use it to install without access to an npm registry. The build then has no ingress image
+                              Use it to install without access to an npm registry. The build then includes no nginx or restic
   INSTALL_SHOAL_ARCHIVE       The archive that this release was unpacked from. It is verified, and kept for hosts that join later.
                               Default: a signed archive next to this directory, or else pack the release again
   INSTALL_SHOAL_READY_SECONDS How long to wait for the agent to become healthy. Default: 90

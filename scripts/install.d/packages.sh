@@ -18,10 +18,20 @@ install_packages() {
   add_optional_programs
 }
 
-# Few meshes need these, and RHEL has restic only in EPEL, so a failure stops neither an installation nor an upgrade.
+# Apps run without these, so a failure stops neither an installation nor an upgrade.
 add_optional_programs() {
-  add_optional 'Off-site backups' restic restic
+  add_restic
   ! has_ingress || add_optional 'DNS updates by RFC 2136' nsupdate bind9-dnsutils bind-utils
+}
+
+# RHEL has restic only in EPEL, and that of Ubuntu 22.04 is too old. So a release includes one, unless it was built without Debian's mirror.
+add_restic() {
+  [ ! -e "$SOURCE/restic/restic" ] || return 0
+  add_optional 'Backups of volumes' restic restic
+  case $(restic version 2>/dev/null) in
+    'restic 0.'[0-9].* | 'restic 0.1'[0-3].*) note 'warning: backups of volumes need restic 0.14 or later. Put a newer one in /usr/local/bin, or install a release' ;;
+    '') [ "$MANAGER" != none ] || has restic || note 'warning: backups of volumes need restic. Install it, or install a release of Shoal, which includes it' ;;
+  esac
 }
 
 add_optional() { # FEATURE PROGRAM APT-PACKAGE [DNF-PACKAGE]

@@ -80,7 +80,7 @@ place_version() {
 
 # Every user and every joining host can read the copy, so it must not include a backup, passphrase or token next to install.sh.
 readonly RELEASE_FILES='LICENSE THIRD-PARTY-NOTICES agent bin console dist ingress install.sh node node_modules package.json
-  release.json release.pub release.tar.gz sbom.cdx.json scripts'
+  release.json release.pub release.tar.gz restic sbom.cdx.json scripts'
 
 # Unlike mv, cp gives the files root as their owner and the SELinux label of /opt.
 copy_release() {
@@ -125,8 +125,8 @@ build() (
   say '  compiling and packing'
   cd "$work" || exit 1
   set -- --out "$work/.release" --target "$PLATFORM"
-  # The ingress image is made of packages from Debian 12's mirror, so an offline build leaves it out too.
-  grep -qsx VERSION_CODENAME=bookworm /etc/os-release || set -- "$@" --no-ingress-image
+  # nginx and restic come from Debian 12's mirror, so an offline build leaves them out too.
+  grep -qsx VERSION_CODENAME=bookworm /etc/os-release || set -- "$@" --no-debian-programs
   [ -z "${INSTALL_SHOAL_NODE_MODULES:-}" ] || set -- "$@" --fast
   quietly scripts/package "$@"
   mkdir "$staged"

@@ -51,15 +51,15 @@ const command = new Command('scripts/package')
   .option('--version <version>', 'the version that the agent and the CLI report', manifest.version)
   .option('--sign-key <file>', 'sign SHA256SUMS with this minisign secret key')
   .option('--sign-npm-node', "sign even if Node.js is a third party's copy from npm", false)
-  .option('--no-ingress-image', 'leave out the ingress image, which needs Debian 12 and its mirror')
-  .option('--fast', 'for tests: compress less, and leave out the ingress image', false)
+  .option('--no-debian-programs', 'leave out nginx and restic, which need Debian 12 and its mirror')
+  .option('--fast', 'for tests: compress less, and leave out nginx and restic', false)
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
 const flags = command.opts<{
   out: string;
   target: string;
   version: string;
-  ingressImage: boolean;
+  debianPrograms: boolean;
   fast: boolean;
   signKey?: string;
   signNpmNode: boolean;
@@ -81,7 +81,7 @@ try {
     signKey: flags.signKey,
     canSignNpmNode: flags.signNpmNode,
     gzipLevel: flags.fast ? 1 : 6,
-    hasIngressImage: flags.ingressImage && !flags.fast,
+    hasDebianPrograms: flags.debianPrograms && !flags.fast,
   });
 } catch (error) {
   console.error(`error: ${error instanceof Error ? error.message : error}`);

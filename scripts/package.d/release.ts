@@ -5,8 +5,8 @@ import manifest from '../../package.json' with { type: 'json' };
 import { FEATURES } from '../../protocol/foundation/features.ts';
 import { bundleAgent, bundlePage, ROOT, replaceFile } from './bundle.ts';
 import { bundledComponents, type Component, describeContents, readManifest, SBOM_FILE } from './components.ts';
+import { addDebianPrograms } from './debian-programs.ts';
 import { archive, checksums, copy, listFiles, writeJson } from './files.ts';
-import { addIngressImage } from './ingress-image.ts';
 import { addNativePackages, addNode, type Runtime } from './runtime.ts';
 import { writePublicKey } from './sign.ts';
 
@@ -16,7 +16,7 @@ export interface ReleaseOptions {
   readonly work: string;
   readonly version: string;
   readonly gzipLevel: number;
-  readonly hasIngressImage: boolean;
+  readonly hasDebianPrograms: boolean;
   /** The file of a minisign secret key. */
   readonly signKey: string | undefined;
   /** Whether a release with a third party's copy of Node.js may be signed. */
@@ -85,7 +85,7 @@ export function packAgent(base: Base, runtime: Runtime, options: ReleaseOptions)
     return [
       addNode(directory, runtime),
       ...addNativePackages(directory, platform),
-      ...(options.hasIngressImage ? addIngressImage(directory, platform, work) : []),
+      ...(options.hasDebianPrograms ? addDebianPrograms(directory, platform, work) : []),
     ];
   });
 }

@@ -25,6 +25,8 @@ function machineWith(fakes: readonly string[], files: Record<string, string> = {
     .replace(/^main "\$@"$/m, () => 'install_all() { "$STEP" ""; }; main "$@"');
   return {
     lines: (file: string) => readFileSync(join(root, file), 'utf8').split('\n').filter(Boolean),
+    add: (name: string, line: string) =>
+      writeFileSync(join(root, 'bin', name), `#!/bin/sh\n${line}\n`, { mode: 0o755 }),
     run(step: string, env: Record<string, string> = {}, ...args: string[]) {
       const { status, stdout, stderr } = spawnSync('/bin/sh', ['-c', script, join(CHECKOUT, 'install.sh'), ...args], {
         cwd: root,
@@ -73,6 +75,12 @@ describe('packages', () => {
       status: 0,
       output: expect.stringContaining(text),
     });
+  });
+
+  it('warns of a restic that is too old', () => {
+    const machine = machineWith(['dnf', 'dockerd', 'curl', 'rsync', 'socat', 'ip']);
+    machine.add('restic', 'echo restic 0.12.1 compiled with go1.18.1');
+    expect(machine.run('install_packages', { SHOAL_NETWORK: 'off' }).output).toContain('need restic 0.14 or later');
   });
 
   it("adds nsupdate under dnf's name for it", () => {

@@ -11,7 +11,7 @@ import type { BackupFile } from '../../../../../protocol/schemas/data/backups/ba
 import { ResticId } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
 import { tryJson } from '../../../../foundation/lib/core/try-json.ts';
 import { parseSftp } from './address.ts';
-import { locate, PROGRAM_FOLDERS } from './find-programs.ts';
+import { findRestic, locate, PROGRAM_FOLDERS } from './find-programs.ts';
 import type { BackupRequest, BackupResult, Repository, Restic, ResticSnapshot } from './restic.ts';
 import { ResticContainers, type ResticOptions, type ResticRun } from './restic-containers.ts';
 import { resticError } from './restic-errors.ts';
@@ -67,7 +67,7 @@ export class ContainerRestic implements Restic {
   }
 
   async isInstalled(): Promise<boolean> {
-    return locate('restic', this.#options.programFolders) !== undefined;
+    return (await findRestic(this.#options.programFolders)) !== undefined;
   }
 
   async scanHostKey(address: string, signal: AbortSignal): Promise<string> {

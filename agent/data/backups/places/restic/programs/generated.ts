@@ -2,9 +2,10 @@
 
 export const RUN_RESTIC_SH = `set -u
 while IFS= read -r line; do export "$line"; done </work/env
-sparse=
+sparse='' program=restic
+[ ! -d /restic ] || program='/restic/ld.so --library-path /restic /restic/restic'
 cd /tmp && mkfifo stdin stdout stderr || exit 1
-if [ "$1" = restore ] && restic help restore | grep -q -e --sparse; then sparse=yes; set -- "$@" --sparse; fi
+if [ "$1" = restore ] && $program help restore | grep -q -e --sparse; then sparse=yes; set -- "$@" --sparse; fi
 if [ -S /work/rest ]; then
   socat -b 262144 TCP4-LISTEN:8000,bind=127.0.0.1,fork,nodelay UNIX-CONNECT:/work/rest &
   socat -u /dev/null TCP4:127.0.0.1:8000,retry=1000,interval=0.01 || exit 1
@@ -12,7 +13,7 @@ fi
 socat -u -b 262144 UNIX-CONNECT:/work/stdin - >stdin &
 socat -u -b 262144 - UNIX-CONNECT:/work/stdout <stdout & out=$!
 socat -u - UNIX-CONNECT:/work/stderr <stderr & err=$!
-(trap '' PIPE; exec restic "$@" <stdin >stdout 2>stderr) & restic=$!
+(trap '' PIPE; exec $program "$@" <stdin >stdout 2>stderr) & restic=$!
 { socat -u UNIX-CONNECT:/work/alive -; kill -INT $restic; sleep 10; kill -KILL -1; } &
 wait $restic; status=$?
 wait $out $err

@@ -3,9 +3,11 @@
 set -u
 # shellcheck disable=SC2163 # each line is NAME=VALUE
 while IFS= read -r line; do export "$line"; done </work/env
-sparse=
+sparse='' program=restic
+# The restic of a release comes with its own loader and C library.
+[ ! -d /restic ] || program='/restic/ld.so --library-path /restic /restic/restic'
 cd /tmp && mkfifo stdin stdout stderr || exit 1
-if [ "$1" = restore ] && restic help restore | grep -q -e --sparse; then sparse=yes; set -- "$@" --sparse; fi
+if [ "$1" = restore ] && $program help restore | grep -q -e --sparse; then sparse=yes; set -- "$@" --sparse; fi
 # restic 0.14 cannot connect to a Unix socket.
 if [ -S /work/rest ]; then
   socat -b 262144 TCP4-LISTEN:8000,bind=127.0.0.1,fork,nodelay UNIX-CONNECT:/work/rest &
@@ -14,7 +16,7 @@ fi
 socat -u -b 262144 UNIX-CONNECT:/work/stdin - >stdin &
 socat -u -b 262144 - UNIX-CONNECT:/work/stdout <stdout & out=$!
 socat -u - UNIX-CONNECT:/work/stderr <stderr & err=$!
-(trap '' PIPE; exec restic "$@" <stdin >stdout 2>stderr) & restic=$!
+(trap '' PIPE; exec $program "$@" <stdin >stdout 2>stderr) & restic=$!
 # When the agent closes `alive`, or dies, restic is interrupted, and removes its lock.
 { socat -u UNIX-CONNECT:/work/alive -; kill -INT $restic; sleep 10; kill -KILL -1; } &
 wait $restic; status=$?

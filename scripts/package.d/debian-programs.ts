@@ -4,8 +4,9 @@ import type { Component } from './components.ts';
 import { copy, run } from './files.ts';
 import type { Platform } from './runtime.ts';
 
-/** The Debian 12 packages in the image, and the files that each contributes to its lib/ folder. */
+/** The Debian 12 packages in a release, and the files that each contributes to ingress/lib/. */
 const PACKAGES: Record<string, readonly string[]> = {
+  restic: [],
   nginx: [],
   'libnginx-mod-http-lua': ['ngx_http_lua_module.so'],
   'libnginx-mod-http-ndk': ['ndk_http_module.so'],
@@ -25,8 +26,11 @@ const PACKAGES: Record<string, readonly string[]> = {
 /** These hold the licence texts to which the other packages refer. */
 const LICENSE_PACKAGES = ['base-files', 'gcc-12-base'];
 
-/** Adds ingress/: Debian's nginx with its Lua and stream modules, libraries and loader, which bin/shoal-ingress can run on any Linux. */
-export function addIngressImage(directory: string, platform: Platform, work: string): Component[] {
+/**
+ * Adds the programs that some distributions lack, each with its libraries and loader, so that they run on any Linux. ingress/ is the
+ * ingress image: nginx with its Lua and stream modules. restic/ is for hosts without restic 0.14 or later.
+ */
+export function addDebianPrograms(directory: string, platform: Platform, work: string): Component[] {
   const architecture = platform === 'linux-x64' ? 'amd64' : 'arm64';
   const downloads = join(work, `debian-${architecture}`);
   download(architecture, downloads);
@@ -43,15 +47,23 @@ export function addIngressImage(directory: string, platform: Platform, work: str
   for (const name of ['Apache-2.0', 'GPL-2', 'GPL-3', 'LGPL-2.1'])
     add(`usr/share/common-licenses/${name}`, `licenses/${name}`);
   for (const file of Object.values(PACKAGES).flat()) add(`**/${file}`, `lib/${basename(file)}`);
+  for (const [name, pattern] of Object.entries({
+    restic: 'usr/bin/restic',
+    'ld.so': 'lib/*/ld-linux-*',
+    'libc.so.6': '**/libc.so.6',
+  }))
+    copy(find(`root/${pattern}`), join(directory, 'restic', name));
   return Object.keys(PACKAGES).map((name) => {
     const field = (key: string) => run('dpkg-deb', ['--field', find(`${name}_*.deb`), key], downloads).trim();
     const version = field('Version');
+    // restic has its Go libraries linked in.
+    const linked = field('Built-Using').replace(/.+/, '\nIt contains code of these source packages: $&');
     const copyright = readFileSync(join(downloads, 'root/usr/share/doc', name, 'copyright'), 'utf8');
     return {
       name,
       version,
       purl: `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${field('Architecture')}&distro=debian-12`,
-      notice: `Unmodified files from Debian 12. Source code: apt-get source ${name}=${version}\n\n${copyright}`,
+      notice: `Unmodified files from Debian 12. Source code: apt-get source ${name}=${version}${linked}\n\n${copyright}`,
     };
   });
 }
@@ -59,7 +71,7 @@ export function addIngressImage(directory: string, platform: Platform, work: str
 /** Downloads from this machine's mirror, with package lists of its own. apt verifies the signatures. */
 function download(architecture: string, directory: string): void {
   if (!/^VERSION_CODENAME=bookworm$/m.test(readFileSync('/etc/os-release', 'utf8')))
-    throw new Error('the ingress image can only be built on Debian 12. Build there, or use --no-ingress-image');
+    throw new Error('nginx and restic can only be added on Debian 12. Build there, or use --no-debian-programs');
   mkdirSync(join(directory, 'lists/partial'), { recursive: true });
   const options = [
     `APT::Architecture=${architecture}`,
