@@ -3,6 +3,7 @@ export const backingUp = {
   'backing-up.title-mesh': 'backup of the mesh',
   'backing-up.copying': 'copying {names} on {host}',
   'backing-up.copying-stopped': 'copying {names} on {host}, which stops the apps',
+  'backing-up.not-online': '{database} cannot be backed up online, so it needs a pause and a temporary copy. {reason}',
   'backing-up.missed-pause':
     '{names} could not be copied within the pause of the whole stack, so the data may not match that of its other volumes. {reason}',
   'backing-up.paused-for': 'the apps were paused for {seconds} s',

@@ -9,6 +9,17 @@ export const wal = {
   'wal.failing-log': 'The latest commits of {database} are not archived, and would be lost with its host',
   'wal.failing-upload': 'The latest commits of {database} do not reach the backup target',
   'wal.failing-base': 'The log archive of {database} lacks a base backup',
+  'wal.base-standby': 'The server is a standby. Promote it with `SELECT pg_promote()`.',
+  'wal.base-wal-level': 'The server has wal_level=minimal. Set it to replica.',
+  'wal.base-slots': 'The server has no free replication slot. Raise max_replication_slots.',
+  'wal.base-layout':
+    'Keep the data directory and all tablespaces in the volume of the database, and pg_wal in the data directory.',
+  'wal.base-other-volume':
+    'The server can also write to {volume}. Mount that volume read-only, or leave it out of backups.',
+  'wal.base-not-ready': 'The server is not healthy.',
+  'wal.base-log-lost': 'The server has deleted log that the backup needs.',
+  'wal.base-cut-short':
+    'The online backup of PostgreSQL was cut short. If the server did not restart, check its free disk space and max_slot_wal_keep_size. {reason}',
   'wal.gap':
     'The log archive of {database} has a gap before {at}, because the server deleted log that was not archived in time',
   'wal.event-trimmed':

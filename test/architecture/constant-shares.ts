@@ -62,6 +62,7 @@ export const notShared = {
     runtime/bidder:UNAWARDED_MAX runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX`,
   'applies to one stack, team or user': `
     backups/start-backup:QUEUED_MAX backups/log-receiver:FLUSHES_MAX backups/log-reader:HISTORY_BYTES_MAX backups/frames:LOG_WRITE_BYTES_MAX
+    backups/log-session:LABEL_BYTES_MAX
     teams/own-hosts:HOSTS_EVER_MAX teams/own-hosts:HOSTS_MAX hosts/tokens:TEAM_TOKENS_MAX
     builds/definitions:DEFINITIONS_PER_STACK_MAX builds/queue:queueLimits
     files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX

@@ -69,7 +69,8 @@ describe('the codes of messages', () => {
   /** The files that may read one, each with the reason why a renamed message does no harm. */
   const EXCEPTIONS: Readonly<Record<string, string>> = {
     'agent/data/backups/restore/plan-definition.ts': 'Filters the notices of a plan that it has just made',
-    'agent/data/backups/take/stack-copier.ts': 'Chooses which of the errors that it has just received is shown',
+    'agent/data/backups/take/stack-copier.ts':
+      'Chooses which of the errors that it has just received is shown, or worth another attempt',
     'agent/fleet/releases/upgrade-mesh.ts': 'Avoids a second event with the same text',
     'agent/foundation/audit/record-requests.ts': 'Reads the response that this agent has just sent',
     'agent/foundation/events/event-severity.ts': 'Chooses the severity with which an event is shown',

@@ -144,7 +144,7 @@ describe('pure code', () => {
   const isPure = (path: string) =>
     /^agent\/(data\/backups\/(places|schedules|drills)|data\/databases\/ha|traffic\/ingress\/floating|[^/]+\/[^/]+)\/(core\/|(git-|trigger-)?records\.ts$)/.test(
       path,
-    );
+    ) || /^agent\/data\/backups\/wal\/(core\/(?!offsite-log)|records\.ts$)/.test(path);
 
   it('imports only other pure code and the protocol', () => {
     const isAllowed = ({ target, isPackage }: Import) =>

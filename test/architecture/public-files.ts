@@ -27,7 +27,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'traffic/certificates': 'signer certificate-source challenge-dns-zones core/names pem',
   daemon: 'main',
   'data/databases':
-    'core/databases core/specs core/saved-server passwords/core/rotation ha/core/single-servers ha/core/replicas with-pinned-image byte-streams server-of container-tasks watch-databases',
+    'core/databases core/specs core/saved-server passwords/core/rotation ha/core/single-servers ha/core/replicas with-pinned-image byte-streams ask-server server-of container-tasks watch-databases',
   'foundation/docker': `core/engine-usage brief-pauses directory-volume engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
     dockerode/subpaths`,
   'foundation/events': 'event-recorder',

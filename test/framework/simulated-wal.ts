@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { frameOf } from '../../agent/data/backups/archive.ts';
-import { dropSlotCommand, readLogCommand, replayCommand } from '../../agent/data/backups/wal/scripts.ts';
+import {
+  dropSlotCommand,
+  probeBaseCommand,
+  readLogCommand,
+  replayCommand,
+} from '../../agent/data/backups/wal/scripts.ts';
 import type { Engine, Exec } from '../../agent/foundation/docker/engine.ts';
 import type { FakeEngine } from '../../agent/foundation/docker/engine-fake.ts';
 import type { Clock } from '../../agent/foundation/lib/clock.ts';
@@ -9,6 +14,8 @@ import type { Clock } from '../../agent/foundation/lib/clock.ts';
 /*
  * The write-ahead log of a simulated PostgreSQL server, whose data is the file `rows`. The file `wal` is one endless segment, with a
  * line for each change that a poll has found. `slot` exists while the server has the archive's slot.
+ * A restored online backup has `backup_label` and a segment in `pg_wal`, from which the server recovers when it starts.
+ * A test can put an obstacle for online backups in the file `obstacle`, and end the session of the next one with `end-base`.
  */
 type Files = Map<string, string>;
 type Commit = [atMs: number, keptLength: number, added: string];
@@ -20,24 +27,47 @@ const linesOf = (commits: readonly Commit[]) => commits.map((commit) => `${JSON.
 
 /** Returns the function that answers the queries of one session. */
 function serverOn(files: Files, clock: Clock) {
-  let logged = rowsAfter(commitsIn(files.get('wal') ?? ''));
+  let logged = '';
+  let loggedLength = 0;
+  let isInBase = false;
   return (sql: string): string | undefined => {
     const [rows = '', wal = '', nowMs] = [files.get('rows'), files.get('wal'), Math.floor(clock.nowMs())];
     if (sql.startsWith('\\set lsn')) return void files.set('slot', '');
+    if (sql.includes(":'start'")) {
+      isInBase = true;
+      files.set('PG_VERSION', '17');
+      return '0/0';
+    }
+    if (sql.includes(":'label'")) return 'START WAL LOCATION: 0/0 (file 000000010000000000000000)\n';
+    if (sql.includes('has_new_names')) return undefined;
     if (sql.includes('system_identifier')) return `1 ${2 ** 30} 1024 ${nowMs}`;
     const [, file, offset, size] = /pg_wal\/([\w.]+)', (\d+), (\d+)/.exec(sql) ?? [];
-    const isGone = file?.endsWith('.history') || Number(offset) < Number(files.get('wal-deleted') ?? 0);
+    const isGone = file?.endsWith('.history') || (!isInBase && Number(offset) < Number(files.get('wal-deleted') ?? 0));
     if (file) return isGone ? '' : wal.slice(Number(offset), Number(offset) + Number(size));
     assert(sql.includes('pg_current_wal'), `the simulated PostgreSQL does not know the query ${sql}`);
+    // Another session may have logged a change.
+    if (wal.length !== loggedLength) logged = rowsAfter(commitsIn(wal));
     const kept = rows.startsWith(logged) ? logged.length : 0;
     if (rows !== logged || wal === '') files.set('wal', wal + linesOf([[nowMs, kept, encodeURI(rows.slice(kept))]]));
     logged = rows;
+    loggedLength = files.get('wal')?.length ?? 0;
     return `${nowMs} 00000001 ${files.get('wal')?.length} ${nowMs}`;
   };
 }
 
+function recover(files: Files): void {
+  const segment = 'pg_wal/000000010000000000000000';
+  if (!files.delete('backup_label')) return;
+  const wal = (files.get(segment) ?? assert.fail('the backup has no log')).replaceAll('\0', '');
+  const rows = rowsAfter(commitsIn(wal));
+  if (rows !== '' || files.has('rows')) files.set('rows', rows);
+  files.set('wal', wal);
+  for (const name of [segment, 'slot', 'wal-deleted']) files.delete(name);
+}
+
 /** Returns the exit code. It fails if the log has a hole, or is of another history than the base. */
 function replayOn(files: Files, input: string): number {
+  recover(files);
   const [day, time] = input.split(' ');
   const base = files.get('wal') ?? '';
   let wal = base;
@@ -54,9 +84,15 @@ function replayOn(files: Files, input: string): number {
   return 0;
 }
 
-function walExec(engine: FakeEngine, clock: Clock, engineId: string, script: string): Exec {
+function filesOf(engine: FakeEngine, engineId: string): Files {
+  const { volumes = {} } = engine.containers.find((each) => each.engineId === engineId) ?? {};
+  return engine.volumes.get(Object.values(volumes)[0] ?? '')?.files ?? new Map();
+}
+
+function walExec(engine: FakeEngine, clock: Clock, engineId: string, command: readonly string[]): Exec {
+  const script = command[2];
   const container = () => engine.containers.find((each) => each.engineId === engineId);
-  const files = engine.volumes.get(Object.values(container()?.volumes ?? {})[0] ?? '')?.files ?? new Map();
+  const files = filesOf(engine, engineId);
   const [output, exit, answer] = [
     new PassThrough({ objectMode: true }),
     Promise.withResolvers<number>(),
@@ -75,6 +111,7 @@ function walExec(engine: FakeEngine, clock: Clock, engineId: string, script: str
       if (container()?.state !== 'running' || output.writableEnded) return end(137);
       input += Buffer.from(bytes);
       if (script !== readLogCommand[2]) return;
+      if (input.includes('pg_backup_stop') && files.delete('end-base')) return end(2);
       for (const value of input.split(/^(?=COPY|\\set lsn)/m).flatMap((sql) => answer(sql) ?? []))
         output.write({
           stream: 'stdout',
@@ -83,6 +120,11 @@ function walExec(engine: FakeEngine, clock: Clock, engineId: string, script: str
       input = '';
     },
     endInput() {
+      if (script === probeBaseCommand[2])
+        output.write({
+          stream: 'stdout',
+          bytes: Buffer.from(`${command.at(-1)}\n${files.get('obstacle') ?? 'none'}\n`),
+        });
       if (script === dropSlotCommand[2]) files.delete('slot');
       end(script === replayCommand[2] && !output.writableEnded ? replayOn(files, input) : 0);
     },
@@ -94,13 +136,20 @@ function walExec(engine: FakeEngine, clock: Clock, engineId: string, script: str
 
 /** Lets an engine answer the scripts of the log archive, which every PostgreSQL database gets, even if a test replaces its `exec`. */
 export function simulateWal(engine: FakeEngine, clock: Clock): void {
-  const scripts = [readLogCommand, dropSlotCommand, replayCommand].map((command) => command[2]);
+  const scripts = [readLogCommand, probeBaseCommand, dropSlotCommand, replayCommand].map((command) => command[2]);
   const wrap =
     (other: Engine['exec']): Engine['exec'] =>
     async (engineId, request, signal) => {
       const script = request.command[2] ?? '';
-      return scripts.includes(script) ? walExec(engine, clock, engineId, script) : other(engineId, request, signal);
+      return scripts.includes(script)
+        ? walExec(engine, clock, engineId, request.command)
+        : other(engineId, request, signal);
     };
+  const start = engine.start.bind(engine);
+  engine.start = (engineId, signal) => {
+    recover(filesOf(engine, engineId));
+    return start(engineId, signal);
+  };
   let exec = wrap(engine.exec.bind(engine));
   const set = (other: Engine['exec']) => {
     exec = wrap(other);

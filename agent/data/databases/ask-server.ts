@@ -9,7 +9,7 @@ const OUTPUT_BYTES = 16 * 1_024;
 
 /** Runs a short command in a server's container, and returns the start of its output. @throws ShoalError timeout, container-exited */
 export async function askServer(
-  { tasks, clock }: DatabasesDeps,
+  { tasks, clock }: Pick<DatabasesDeps, 'tasks' | 'clock'>,
   server: Server,
   command: readonly string[],
   { timeoutMs, input }: { readonly timeoutMs: number; readonly input?: Buffer },

@@ -5,7 +5,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { defineCall } from '../../foundation/mesh/define-call.ts';
 import type { VolumesContext } from './context.ts';
-import type { TakeOptions } from './point-in-time.ts';
+import type { Together, Witness } from './point-in-time.ts';
 
 /** The steps of a copy on one host, in order. */
 const STAGES = ['absent', 'joined', 'copied', 'first', 'ready', 'paused'] as const;
@@ -27,6 +27,12 @@ const stageCall = defineCall('volumes.copy-stage', {
   timeoutMs: POLL_MS + 3_000,
   toWorkers: true,
 });
+
+/** The part of a host or of a witness in a copy. */
+interface Part {
+  readonly id: string;
+  readonly hostId: HostId;
+}
 
 interface Progress {
   stage: number;
@@ -54,27 +60,63 @@ export class CopyBarriers {
 
   constructor(context: VolumesContext) {
     this.#context = context;
-    const { calls, clock } = context;
-    calls.serve(
-      stageCall,
-      async ({ id, stage }) => {
-        const endMs = clock.monotonicMs() + POLL_MS;
-        for (;;) {
-          const progress = this.#progress.get(id) ?? { stage: 0, hasFailed: false };
-          const leftMs = endMs - clock.monotonicMs();
-          if (progress.stage >= stage || progress.hasFailed || leftMs < 1) return { ...progress };
-          await pause(clock, leftMs, this.#changed.signal);
-        }
-      },
-      { allowWorker: ({ id }, from) => this.#hostIds.get(id)?.includes(from) ?? true },
+    context.calls.serve(stageCall, ({ id, stage }) => this.#poll(id, stage), {
+      allowWorker: ({ id }, from) => this.#hostIds.get(id)?.includes(from) ?? true,
+    });
+  }
+
+  /** Returns the progress of a part on this host, once it has reached a stage or after `POLL_MS`. */
+  async #poll(id: string, stage: number): Promise<Progress> {
+    const { clock } = this.#context;
+    const endMs = clock.monotonicMs() + POLL_MS;
+    for (;;) {
+      const progress = this.#progress.get(id) ?? { stage: 0, hasFailed: false };
+      const leftMs = endMs - clock.monotonicMs();
+      if (progress.stage >= stage || progress.hasFailed || leftMs < 1) return { ...progress };
+      await pause(clock, leftMs, this.#changed.signal);
+    }
+  }
+
+  join(together: Together | undefined): Barrier {
+    if (together === undefined) return ALONE;
+    const { id, hostIds, witnesses = [] } = together;
+    const hosts = hostIds.filter((hostId) => hostId !== this.#context.hostId).map((hostId) => ({ id, hostId }));
+    if (hosts.length + witnesses.length === 0) return ALONE;
+    // A witness takes no turn. It is `copied` when the pause may start, and `paused` when it may end.
+    return this.#join(id, hostIds, (stage) =>
+      stage === 'copied' || stage === 'paused' ? [...hosts, ...witnesses] : hosts,
     );
   }
 
-  join(together: TakeOptions['together']): Barrier {
+  /** @param timeoutMs how long the others may take to copy their data */
+  witness({ id: pauseId, hostIds, witnesses = [] }: Together, id: string, timeoutMs: number): Witness {
+    const hosts = hostIds.map((hostId) => ({ id: pauseId, hostId }));
+    const barrier = this.#join(id, hostIds, (stage) => (stage === 'copied' ? [...hosts, ...witnesses] : hosts));
+    const end = new DisposableStack();
+    end.use(barrier);
+    end.defer(() => {
+      barrier.reach('paused');
+      barrier.pass();
+    });
+    return {
+      async awaitPause(signal) {
+        try {
+          barrier.reach('copied');
+          await barrier.waitFor('all', 'copied', timeoutMs, signal);
+          await barrier.waitFor('all', 'paused', timeoutMs, signal);
+          return true;
+        } catch (error) {
+          if (signal.aborted || !(error instanceof ShoalError)) throw error;
+          return false;
+        }
+      },
+      [Symbol.dispose]: () => end.dispose(),
+    };
+  }
+
+  /** @param readers the hosts that may ask for the stage. `partsAt` lists the parts to wait for at a stage. */
+  #join(id: string, readers: readonly HostId[], partsAt: (stage: Stage) => readonly Part[]): Barrier {
     const { hostId, clock } = this.#context;
-    const others = together?.hostIds.filter((other) => other !== hostId) ?? [];
-    if (together === undefined || others.length === 0) return ALONE;
-    const { id } = together;
     const progress: Progress = { stage: 0, hasFailed: false };
     const change = (fields: Partial<Progress>) => {
       Object.assign(progress, fields);
@@ -82,7 +124,7 @@ export class CopyBarriers {
       this.#changed = new AbortController();
     };
     this.#progress.set(id, progress);
-    this.#hostIds.set(id, others);
+    this.#hostIds.set(id, readers);
     change({ stage: STAGES.indexOf('joined') });
     let hasPassed = false;
     return {
@@ -90,8 +132,8 @@ export class CopyBarriers {
       waitFor: async (whom, stage, timeoutMs, signal) => {
         const ended = new AbortController();
         const either = AbortSignal.any([signal, ended.signal]);
-        const hostIds = others.filter((other) => whom === 'all' || other < hostId);
-        await Promise.all(hostIds.map((other) => this.#waitFor(other, id, stage, timeoutMs, either))).finally(() =>
+        const parts = partsAt(stage).filter((part) => whom === 'all' || part.hostId < hostId);
+        await Promise.all(parts.map((part) => this.#waitFor(part, stage, timeoutMs, either))).finally(() =>
           ended.abort(),
         );
       },
@@ -108,7 +150,7 @@ export class CopyBarriers {
     };
   }
 
-  async #waitFor(hostId: HostId, id: string, wanted: Stage, timeoutMs: number, signal: AbortSignal): Promise<void> {
+  async #waitFor({ hostId, id }: Part, wanted: Stage, timeoutMs: number, signal: AbortSignal): Promise<void> {
     const { calls, clock, view } = this.#context;
     const stage = STAGES.indexOf(wanted);
     const params = { host: view.nameOf(hostId) };
@@ -116,7 +158,9 @@ export class CopyBarriers {
     let heardAtMs = startMs;
     let hasJoined = wanted !== 'copied';
     for (;;) {
-      const progress = await calls.tryCall(hostId, stageCall, { id, stage }, { signal });
+      const progress = await (hostId === this.#context.hostId
+        ? this.#poll(id, stage)
+        : calls.tryCall(hostId, stageCall, { id, stage }, { signal }));
       signal.throwIfAborted();
       const nowMs = clock.monotonicMs();
       if (progress === undefined) {

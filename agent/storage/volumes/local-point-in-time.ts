@@ -4,7 +4,16 @@ import type { VolumesContext } from './context.ts';
 import { type Barrier, CopyBarriers } from './copy-barriers.ts';
 import { readVolume } from './core/copies.ts';
 import type { LocalCopies } from './local-copies.ts';
-import type { Captured, FrozenVolume, PointInTime, PointInTimeCopy, TakeOptions, VolumeRef } from './point-in-time.ts';
+import type {
+  Captured,
+  FrozenVolume,
+  PointInTime,
+  PointInTimeCopy,
+  TakeOptions,
+  Together,
+  VolumeRef,
+  Witness,
+} from './point-in-time.ts';
 import type { StagedTransfer, VolumeClone } from './volume-files.ts';
 import { type Paused, WriterPauses } from './writer-pauses.ts';
 
@@ -96,6 +105,10 @@ export class LocalPointInTime implements PointInTime {
     const resources = stack.move();
     const takenAt = new Date(pausedAtMs).toISOString();
     return { takenAt, pausedMs, volumes, [Symbol.asyncDispose]: () => resources.disposeAsync() };
+  }
+
+  witness(together: Together, id: string): Witness {
+    return this.#barriers.witness(together, id, COPY_MS);
   }
 
   async readInPlace(

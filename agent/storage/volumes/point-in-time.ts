@@ -36,6 +36,20 @@ export interface Captured {
   readonly pausedMs: number;
 }
 
+/** Those who take part in one pause. Its `id` is never used again. */
+export interface Together {
+  readonly id: string;
+  readonly hostIds: readonly HostId[];
+  /** They pause nothing, but must see the pause. Each has its own id, and runs on a member. */
+  readonly witnesses?: readonly { readonly id: string; readonly hostId: HostId }[];
+}
+
+/** No host pauses before a witness waits for that, and none resumes before it is disposed of. An early disposal lets them go on without it. */
+export interface Witness extends Disposable {
+  /** Resolves to true once all hosts are paused, or to false if their pause has failed. */
+  awaitPause(signal: AbortSignal): Promise<boolean>;
+}
+
 export interface TakeOptions {
   /** Stops the containers for the last pass, instead of pausing them. */
   readonly stop?: boolean;
@@ -43,7 +57,7 @@ export interface TakeOptions {
    * Makes the copies of several hosts match. Each of `hostIds` calls `take` with the same value. None pauses before all are prepared, and
    * none resumes before all have paused. If one fails before that, all fail.
    */
-  readonly together?: { readonly id: string; readonly hostIds: readonly HostId[] };
+  readonly together?: Together;
   /** Reports the bytes that have been copied so far. */
   readonly onProgress?: (bytes: number) => void;
 }
@@ -67,6 +81,8 @@ export interface PointInTime {
   ): Promise<void>;
   /** Copies the volumes within one pause of all their writers. */
   take(volumes: readonly VolumeRef[], options: TakeOptions, signal: AbortSignal): Promise<PointInTimeCopy>;
+  /** Takes the part of the witness `id` in a pause. */
+  witness(together: Together, id: string): Witness;
   /** Brings the transfers of these volumes to their final stage, at one instant. It pauses the writers only if the files keep changing. */
   capture(volumes: readonly VolumeRef[], transfers: readonly StagedTransfer[], signal: AbortSignal): Promise<Captured>;
 }

@@ -121,8 +121,8 @@ export interface VolumeFiles {
     signal: AbortSignal,
   ): Promise<{ readonly dockerName: string } & AsyncDisposable>;
   startWatchdog(signal: AbortSignal): Promise<PauseWatchdog>;
-  /** Streams a volume as a tar archive. Files that change meanwhile are not an error. */
-  archive(volume: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /** Streams a volume as a tar archive. Files that change meanwhile are not an error. It need not read those that match the shell pattern `skipped`. */
+  archive(volume: string, signal: AbortSignal, skipped?: string): AsyncIterable<Uint8Array>;
   /** Unpacks an untrusted tar archive into an empty volume, and syncs it to disk. An error of `archive` is passed on. */
   extract(volume: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>;
   /** Like `extract`, but replaces files in a volume that has some. */

@@ -54,6 +54,14 @@ describe('point-in-time recovery', { tags: 'long', timeout: 600_000 }, () => {
     expect(await psql('SELECT count(*) FROM t; SELECT count(*) FROM pg_replication_slots', 'old')).toBe('300001\n0');
   });
 
+  it('backs up a database without a pause, and restores it without the log archive', async () => {
+    await psql('CREATE TABLE online AS SELECT 1');
+    expect(await run('shoal backup create shop 2>&1')).not.toMatch(/paused|cannot be backed up online/);
+    await psql('INSERT INTO online VALUES (2)');
+    await run('shoal restore shop --only db --yes');
+    expect(await psql('TABLE online')).toBe('1');
+  });
+
   it('restores the last commit after the loss of its host', async () => {
     await isArchiving();
     await run('shoal stack rm old --volumes --yes; shoal host set h1 --label data=yes');

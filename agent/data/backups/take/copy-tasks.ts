@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
+import { withoutUndefined } from '../../../../protocol/foundation/setting-reader.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { BackedUpVolume, BackupFailure, HostPath } from '../../../../protocol/schemas/data/backups/backup.ts';
 import { BackupId, PlaceNames, StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
@@ -13,8 +14,9 @@ import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import type { FrozenVolume, VolumeRef } from '../../../storage/volumes/point-in-time.ts';
 import { backupFailure, sumOf } from '../core/places.ts';
 import type { BackupsDeps } from '../deps.ts';
-import type { PutOptions } from '../places/place.ts';
+import type { PutOptions, Transfer } from '../places/place.ts';
 import { inEachPlace } from './backup-run.ts';
+import { copyOnline, OnlineServer } from './copy-online.ts';
 
 /** A worker must not hold up the backup of the whole mesh for as long as it likes. */
 const WORKER_TASK_HOURS = 6;
@@ -37,9 +39,15 @@ const CopyInput = Type.Object({
   ),
   /** True if the user has asked for the command, which then needs a running container. */
   needsCommand: Type.Boolean(),
-  together: Type.Object({ id: Type.String(), hostIds: Type.Array(HostIdSchema) }),
+  together: Type.Object({
+    id: Type.String(),
+    hostIds: Type.Array(HostIdSchema),
+    witnesses: Type.Array(Type.Object({ id: Type.String(), hostId: HostIdSchema })),
+  }),
+  /** The one volume is backed up online, by the witness with this id. */
+  online: Type.Optional(Type.Object({ ...OnlineServer.properties, witnessId: Type.String() })),
 });
-type CopyInput = Type.Static<typeof CopyInput>;
+export type CopyInput = Type.Static<typeof CopyInput>;
 
 const CopiedVolumes = Type.Object({
   takenAt: Timestamp,
@@ -81,9 +89,9 @@ export function serveCopyTasks(deps: BackupsDeps): void {
   const running = new Map<string, AbortController>();
 
   hostTasks.serve(copyVolumesTask, async (input, { operationId, signal, progress }) => {
-    const key = `${operationId} ${input.hostId}`;
+    const key = `${operationId} ${input.hostId} ${input.online?.server.containerId}`;
     const abort = new AbortController();
-    // A steward gives a host one task at a time. An earlier one is that of a former steward, and its result is unused.
+    // A steward gives a host or a server one task at a time. An earlier one is that of a former steward, and its result is unused.
     running.get(key)?.abort(new ShoalError('interrupted', msg('operations.no-longer-needed')));
     running.set(key, abort);
     using cleanup = new DisposableStack();
@@ -97,11 +105,12 @@ export function serveCopyTasks(deps: BackupsDeps): void {
     await volumeHost.waitUntil(isKnown, CATCH_UP_MS, signal);
     const transfer = {
       signal: AbortSignal.any([signal, abort.signal]),
-      onProgress: (bytes: number) => progress({ bytes }),
+      onProgress: (bytes: number, totalBytes?: number) => progress({ bytes, ...(totalBytes && { totalBytes }) }),
     };
-    return await copyAndStore(deps, input, transfer).catch((error: unknown) =>
-      Promise.reject(abort.signal.reason ?? error),
-    );
+    const copying = input.online
+      ? storeOnline(deps, input, input.online, transfer)
+      : copyAndStore(deps, input, transfer);
+    return await copying.catch((error: unknown) => Promise.reject(abort.signal.reason ?? error));
   });
 
   hostTasks.serve(checkRoomTask, ({ sizeBytes, ...owner }) => deps.places.checkRoom(owner, sizeBytes).then(() => ({})));
@@ -116,7 +125,74 @@ export function serveCopyTasks(deps: BackupsDeps): void {
 const isCurrent = (view: CatalogView, { stack, name, copyId }: VolumeRef & { readonly copyId: string }): boolean =>
   currentCopy(view, stack, name)?.id === copyId;
 
-type Reading = Required<Pick<PutOptions, 'signal' | 'onProgress'>>;
+interface Reading {
+  readonly signal: AbortSignal;
+  readonly onProgress: (bytes: number, totalBytes?: number) => void;
+}
+
+const putOptionsOf = (input: CopyInput, stack: string, transfer: Transfer): PutOptions => ({
+  backupId: input.backupId,
+  stack,
+  backupStack: input.stack,
+  isDefault: input.isDefault,
+  freedBytes: input.freedBytes,
+  isOfMeshBackup: input.stack === undefined,
+  ...transfer,
+});
+
+const failedPlaces = (volume: VolumeRef, failures: readonly BackupFailure[]): CopiedVolumes['failed'] =>
+  failures.map((failure) => ({ key: keyOfVolume(volume), code: 'backup-partial', failure }));
+
+/** Backs up the volume of a running PostgreSQL server. If that fails, the other volumes are still copied within one pause. */
+async function storeOnline(
+  deps: BackupsDeps,
+  input: CopyInput,
+  online: NonNullable<CopyInput['online']>,
+  { signal, onProgress }: Reading,
+): Promise<CopiedVolumes> {
+  using witness = deps.pointInTime.witness(input.together, online.witnessId);
+  const host = deps.dataHosts.of(input.hostId);
+  const result: CopiedVolumes = {
+    takenAt: '',
+    pausedMs: 0,
+    volumes: [],
+    failed: await runCommands(deps, input, signal),
+  };
+
+  async function store(volume: FrozenVolume): Promise<void> {
+    const { stack, name, copyId, isEmpty, dataSince, sizeBytes } = volume;
+    if (!input.volumes.some((each) => each.copyId === copyId))
+      throw new ShoalError('conflict', msg('volumes.not-here', { volume: keyOfVolume(volume) }));
+    const transfer = { signal, onProgress: (bytes: number) => onProgress(bytes, Math.max(bytes, sizeBytes)) };
+    const copy = { online, host, volume, witness, places: input.places };
+    const { data, failed, takenAt, copiedAt, isSeparate } = await copyOnline(
+      deps,
+      copy,
+      putOptionsOf(input, stack, transfer),
+    );
+    result.takenAt = takenAt;
+    result.volumes.push({
+      stack,
+      name,
+      isEmpty,
+      copiedAt,
+      ...withoutUndefined({ dataSince }),
+      ...(isSeparate && { isSeparate }),
+      ...data,
+    });
+    result.failed.push(...failedPlaces(volume, failed));
+  }
+
+  try {
+    await host.pointInTime.readInPlace(input.volumes, {}, async ([volume]) => volume && store(volume), signal);
+  } catch (error) {
+    signal.throwIfAborted();
+    // The steward waits for a host that it has lost, and tries again.
+    if (error instanceof ShoalError && error.code === 'host-unreachable') throw error;
+    result.failed.push(...input.volumes.map(({ stack, name }) => failedCopy({ stack, name }, error)));
+  }
+  return result;
+}
 
 async function copyAndStore(
   deps: BackupsDeps,
@@ -150,16 +226,7 @@ async function copyAndStore(
     for (const volume of volumes) {
       const { stack, name, copyId, isEmpty, dataSince } = volume;
       const doneBytes = sumOf(result.volumes, ({ sizeBytes }) => sizeBytes);
-      const options = {
-        backupId: input.backupId,
-        stack,
-        backupStack: input.stack,
-        isDefault: input.isDefault,
-        freedBytes: input.freedBytes,
-        isOfMeshBackup: input.stack === undefined,
-        signal,
-        onProgress: (bytes: number) => onProgress(doneBytes + bytes),
-      };
+      const options = putOptionsOf(input, stack, { signal, onProgress: (bytes) => onProgress(doneBytes + bytes) });
       try {
         const stored = await inEachPlace(deps, { ...input, signal }, (place) =>
           deps.places.get(place).put({ volume, host, isLive }, options),
@@ -176,7 +243,7 @@ async function copyAndStore(
           ...(dataSince && { dataSince }),
           ...stored.data,
         });
-        failed.push(...stored.failed.map((failure) => ({ key: keyOfVolume(volume), code: 'backup-partial', failure })));
+        failed.push(...failedPlaces(volume, stored.failed));
       } catch (error) {
         signal.throwIfAborted();
         failed.push(failedCopy(volume, error));

@@ -1,5 +1,5 @@
+import assert from 'node:assert/strict';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
@@ -31,7 +31,15 @@ import {
 import { tablesToRecord } from '../restore/table/list-tables.ts';
 import { scheduleOf } from '../schedules/core/schedules.ts';
 import { type BackupRun, recordFieldsOf } from './backup-run.ts';
-import { BACKUP_MAX_MS, type CopiedVolumes, checkRoomTask, copyVolumesTask, failedCopy } from './copy-tasks.ts';
+import { type CopiedSet, withOnlineSets } from './choose-online.ts';
+import {
+  BACKUP_MAX_MS,
+  type CopiedVolumes,
+  type CopyInput,
+  checkRoomTask,
+  copyVolumesTask,
+  failedCopy,
+} from './copy-tasks.ts';
 
 /** A backup waits this long for a host that is down, which covers a restart of its agent. */
 const HOST_WAIT_MS = 60_000;
@@ -39,6 +47,14 @@ const BUSY_WAIT_MS = 30 * 60_000;
 const ATTEMPTS_MAX = 3;
 /** Leaves room for the definition and the manifest. */
 const RECORD_MAX_BYTES = limits.recordBytes - 32 * 1024;
+
+type Pause = CopyInput['together'];
+
+const witnessIdOf = (pauseId: string, { server }: NonNullable<CopiedSet['online']>) =>
+  `${pauseId}/${server.containerId}`;
+
+const isCutShort = ({ failed }: CopiedVolumes): boolean =>
+  failed.some(({ failure }) => failure.codedDetail?.code === 'wal.base-cut-short');
 
 /** What was copied of a stack. The record lacks its definition. `error` is the first failure. */
 interface CopiedStack {
@@ -51,7 +67,7 @@ export class StackCopier {
   readonly #run: BackupRun;
   /** When it began to wait for each host that is down, and for each operation that replaces data. */
   readonly #waitingSince = new Map<string, number>();
-  readonly #bytesByTask = new Map<string, number>();
+  readonly #bytesByTask = new Map<string, { bytes: number; totalBytes: number }>();
 
   constructor(run: BackupRun) {
     this.#run = run;
@@ -86,8 +102,10 @@ export class StackCopier {
       const idsBefore = stackIds();
       const results = await this.#copyVolumes(volumes);
       const isRenamed = stackIds() !== idsBefore;
-      const mayRecover =
+      const hasChanged =
         results.some(({ failed }) => failed.length > 0) && stateOf(this.plan(stacks)) !== stateOf(plans);
+      // A restart of its server cuts a base short. A second failure has a lasting cause.
+      const mayRecover = hasChanged || (attempt === 1 && results.some(isCutShort));
       if (!isRenamed && (!mayRecover || attempt >= ATTEMPTS_MAX))
         return plans.map((plan) => withinLimit(this.#recordOf(plan, results, tables)));
       await step.write(() => dropWrites(results.flatMap((result) => result.volumes)));
@@ -166,17 +184,17 @@ export class StackCopier {
     if (blocked.length > 0 && isAllOrNothing(cause)) return results;
     await this.#checkRoom(ready);
     const mode = isStopped ? 'stopped' : wanted;
-    const all = replicaSets(deps.records, ready, this.#run);
+    const all = await withOnlineSets(this.#run, replicaSets(deps.records, ready, this.#run));
     // A replica with another mode is copied alone, so that nothing else is stopped with it.
     const { shared = [], alone = [] } = Object.groupBy(all, (set) =>
       set.mode === mode && all.length > 1 ? 'shared' : 'alone',
     );
-    const byHost = Map.groupBy(shared, ({ hostId }) => hostId);
-    const together = this.#pauseOf([...byHost.keys()]);
+    const byTask = Map.groupBy(shared, ({ hostId, online }) => online ?? hostId);
+    const together = this.#pauseOf(shared);
     await Promise.all(
-      [...byHost].map(async ([hostId, sets]) => {
+      [...byTask.values()].map(async (sets) => {
         const ofHost = sets.flatMap((set) => set.volumes);
-        const result = await this.#copySet({ hostId, mode, volumes: ofHost }, together);
+        const result = await this.#copySet({ ...(sets[0] ?? assert.fail()), volumes: ofHost }, together);
         if (!(result instanceof ShoalError)) results.push(result);
         else if (isAllOrNothing(cause) || result.codedMessage.code.endsWith('too-slow'))
           results.push(failedSet(ofHost, result));
@@ -212,23 +230,31 @@ export class StackCopier {
     }
   }
 
-  async #copyAlone(set: VolumeSet): Promise<CopiedVolumes> {
+  async #copyAlone(set: CopiedSet): Promise<CopiedVolumes> {
     for (let attempt = 1; ; attempt++) {
       await this.#waitFor(() => set.volumes);
       const [obstacle] = set.volumes.flatMap((volume) => this.obstacleOf(volume) ?? []);
-      const result = obstacle?.error ?? (await this.#copySet(set, this.#pauseOf([set.hostId])));
+      const result = obstacle?.error ?? (await this.#copySet(set, this.#pauseOf([set])));
       if (!(result instanceof ShoalError)) return result;
       if (result.code !== 'host-unreachable' || attempt >= ATTEMPTS_MAX) return failedSet(set.volumes, result);
     }
   }
 
   /** Its id is new for each attempt and each steward, so that the copies of two pauses are never mixed. */
-  #pauseOf(hostIds: HostId[]) {
-    return { id: `${this.#run.step.record.id}/${this.#run.deps.clock.random()}`, hostIds };
+  #pauseOf(sets: readonly CopiedSet[]): Pause {
+    const { deps, step } = this.#run;
+    const id = `${step.record.id}/${deps.clock.random()}`;
+    return {
+      id,
+      hostIds: [...new Set(sets.flatMap(({ hostId, online }) => (online ? [] : hostId)))],
+      witnesses: sets.flatMap(({ hostId, online }) =>
+        online ? { id: witnessIdOf(id, online), hostId: deps.dataHosts.performerOf(hostId) } : [],
+      ),
+    };
   }
 
   /** The copy of a highly available database counts only if its replica is still the primary afterwards. */
-  async #copySet(set: VolumeSet, together: { id: string; hostIds: HostId[] }): Promise<CopiedVolumes | ShoalError> {
+  async #copySet(set: CopiedSet, together: Pause): Promise<CopiedVolumes | ShoalError> {
     const result = await this.#runTask(set, together);
     if (!set.volumes.some(({ database }) => database?.ha)) return result;
     for (const { copy } of set.volumes) this.#waitingSince.delete(copy.id);
@@ -240,10 +266,7 @@ export class StackCopier {
     return failover.error;
   }
 
-  async #runTask(
-    { hostId, mode, volumes }: VolumeSet,
-    together: { id: string; hostIds: HostId[] },
-  ): Promise<CopiedVolumes | ShoalError> {
+  async #runTask({ hostId, mode, volumes, online }: CopiedSet, together: Pause): Promise<CopiedVolumes | ShoalError> {
     const { deps, step, id: backupId, places, command, isDefault = false, freedBytes = 0, isStopped } = this.#run;
     const { stack } = step.record;
     const wanted = volumes.map(({ stack, copy, volume }) => ({
@@ -261,12 +284,17 @@ export class StackCopier {
       hostId,
       mode,
       together,
+      ...(online && { online: { ...online, witnessId: witnessIdOf(together.id, online) } }),
       volumes: wanted,
       needsCommand: command !== undefined,
     };
-    const key = `${together.id} ${hostId}`;
-    const onProgress = ({ bytes = 0 }) =>
-      step.progress({ bytes: sumOf([...this.#bytesByTask.set(key, bytes).values()], Number) });
+    const key = input.online?.witnessId ?? `${together.id} ${hostId}`;
+    const onProgress = ({ bytes = 0, totalBytes = 0 }) => {
+      const tasks = [...this.#bytesByTask.set(key, { bytes, totalBytes }).values()];
+      const total = sumOf(tasks, (each) => Math.max(each.bytes, each.totalBytes));
+      const hasTotal = tasks.some((each) => each.totalBytes > 0);
+      step.progress({ bytes: sumOf(tasks, (each) => each.bytes), ...(hasTotal && { totalBytes: total }) });
+    };
     step.setFacts({ isCopyingStoppedApps: mode === 'stop' });
     step.progress({
       status: msg(mode === 'stop' ? 'backing-up.copying-stopped' : 'backing-up.copying', {

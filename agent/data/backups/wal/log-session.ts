@@ -6,11 +6,14 @@ import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Server } from '../../databases/container-tasks.ts';
 import { lsnTextOf } from './core/positions.ts';
 import type { WalDeps } from './deps.ts';
-import { KEEP_LOG_SQL } from './programs/generated.ts';
+import { KEEP_LOG_SQL, START_BASE_SQL, STOP_BASE_SQL } from './programs/generated.ts';
 import { readLogCommand } from './scripts.ts';
 
 /** Longer than the pause of a backup. */
 const RESPONSE_MS = 30_000;
+/** A checkpoint writes all changed pages of the server's memory. */
+const CHECKPOINT_MS = 30 * 60_000;
+const LABEL_BYTES_MAX = 4_096;
 /** In the binary format of COPY: the header, the number of fields, and the length of the first. */
 const COPY_HEAD_BYTES = 25;
 const COPY_TRAILER_BYTES = 2;
@@ -28,7 +31,7 @@ export class LogSession implements Disposable {
   readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
 
-  constructor({ databaseTasks, clock }: WalDeps, server: Server, signal: AbortSignal) {
+  constructor({ databaseTasks, clock }: Pick<WalDeps, 'databaseTasks' | 'clock'>, server: Server, signal: AbortSignal) {
     this.#clock = clock;
     this.#signal = AbortSignal.any([signal, this.#ended.signal]);
     this.#output = new ByteReader(
@@ -92,6 +95,18 @@ export class LogSession implements Disposable {
     this.#input.write(`\\set lsn ${lsnTextOf(lsn)}\n${KEEP_LOG_SQL}`);
   }
 
+  /** Starts an online backup. Until the session ends, the server keeps the log from its start. */
+  async startBase(): Promise<void> {
+    this.#input.write(`${START_BASE_SQL}\n`);
+    await this.#query(":'start'::text", 32, CHECKPOINT_MS);
+  }
+
+  /** Ends the online backup, and returns the text of its `backup_label`. */
+  async stopBase(): Promise<string> {
+    this.#input.write(`${STOP_BASE_SQL}\n`);
+    return (await this.#query(":'label'::text", LABEL_BYTES_MAX)).toString();
+  }
+
   async #fields(pattern: RegExp, expressions: readonly string[]): Promise<string[]> {
     const match = pattern.exec((await this.#query(`concat_ws(' ', ${expressions.join(', ')})`, 128)).toString());
     if (match === null) throw badResponse();
@@ -99,12 +114,12 @@ export class LogSession implements Disposable {
   }
 
   /** A frozen host or Docker daemon does not end the output, so this does not wait for that. */
-  async #query(expression: string, maxBytes: number): Promise<Buffer> {
+  async #query(expression: string, maxBytes: number, timeoutMs = RESPONSE_MS): Promise<Buffer> {
     this.#signal.throwIfAborted();
     const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
     const abort = () => reject(this.#signal.reason);
-    const cancel = this.#clock.after(RESPONSE_MS, () =>
-      reject(new ShoalError('timeout', msg('wal.no-response', { seconds: RESPONSE_MS / 1_000 }))),
+    const cancel = this.#clock.after(timeoutMs, () =>
+      reject(new ShoalError('timeout', msg('wal.no-response', { seconds: timeoutMs / 1_000 }))),
     );
     this.#signal.addEventListener('abort', abort);
     this.#input.write(`COPY (SELECT ${expression}) TO STDOUT (FORMAT binary);\n`);

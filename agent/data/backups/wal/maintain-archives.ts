@@ -41,7 +41,7 @@ const STRAY_MS = 60_000;
 const BUSY_MS = 5_000;
 /** How often an expiry that waits for all members is tried again. */
 const ABSENT_MEMBER_MS = 60_000;
-/** Each attempt pauses the database, so the delay doubles. */
+/** Each attempt reads the whole database, so the delay doubles. */
 const BASE_RETRY_MS = { first: 15_000, max: 3_600_000 };
 /** The part of the budget of default backups that logs may use. The rest stays free for the backups. */
 const LOG_SHARE = 0.5;

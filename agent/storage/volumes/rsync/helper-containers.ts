@@ -34,7 +34,8 @@ const NEVER = new AbortController().signal;
 /** The arguments of `helper.sh`. */
 type HelperCommand =
   | readonly ['send', 'live' | 'final']
-  | readonly ['receive' | 'archive' | 'extract' | 'clone' | 'transfer' | 'watchdog']
+  | readonly ['archive', skipped: string]
+  | readonly ['receive' | 'extract' | 'clone' | 'transfer' | 'watchdog']
   | readonly ['connect', address: string, port: string]
   | readonly ['prepare' | 'hold', ...string[]];
 

@@ -71,7 +71,8 @@ run_tar() {
 
 # Status 1 means that files changed while tar read them. Equal files give equal archives, so that restic stores them once.
 write_tar() {
-  run_tar --create --format=posix --sparse --sort=name --pax-option='exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime' . ||
+  run_tar --create --format=posix --sparse --sort=name --pax-option='exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime' \
+    ${SKIPPED:+--anchored "--exclude=$SKIPPED"} . ||
     [ $? = 1 ]
 }
 
@@ -332,7 +333,10 @@ case $1 in
   send) send "$2" ;;
   # The loop ends when the agent no longer accepts connections.
   receive) while connected serve; do :; done ;;
-  archive) connected write-tar ;;
+  archive)
+    export SKIPPED="$2"
+    connected write-tar
+    ;;
   extract) connected read-tar ;;
   clone) connected serve-clone ;;
   transfer) connected serve-transfer ;;

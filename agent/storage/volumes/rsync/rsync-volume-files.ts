@@ -171,9 +171,9 @@ export class RsyncVolumeFiles implements VolumeFiles {
     return translating(signal, () => this.#helpers.startWatchdog(signal));
   }
 
-  async *archive(volume: string, signal: AbortSignal): AsyncIterable<Uint8Array> {
+  async *archive(volume: string, signal: AbortSignal, skipped = ''): AsyncIterable<Uint8Array> {
     try {
-      await using helper = await this.#helpers.start(await this.#pathOf(volume, signal), ['archive'], signal);
+      await using helper = await this.#helpers.start(await this.#pathOf(volume, signal), ['archive', skipped], signal);
       yield* await helper.accept();
       await helper.done;
     } catch (error) {

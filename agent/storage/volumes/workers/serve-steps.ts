@@ -59,8 +59,8 @@ export function serveSteps(context: VolumesContext, local: LocalCopies, host: Da
     const entries = await volumeFiles.inspect(dockerName, new Map(sizes), signal);
     return output(entries.length, Readable.from(entries.values().map((entry) => framed(entryCodec.encode(entry)))));
   });
-  server.serve(steps.archive, (dockerName, { output, signal }) =>
-    output(null, volumeFiles.archive(dockerName, signal)),
+  server.serve(steps.archive, ({ dockerName, skipped }, { output, signal }) =>
+    output(null, volumeFiles.archive(dockerName, signal, skipped)),
   );
   server.serve(steps.extract, (dockerName, { input, signal }) =>
     volumeFiles.extract(dockerName, input, signal).then(() => null),

@@ -47,7 +47,7 @@ export const steps = {
     Type.Integer({ minimum: 0 }),
     long,
   ),
-  archive: defineStep('archive', text, nothing),
+  archive: defineStep('archive', onVolume({ skipped: Type.Optional(Type.String({ maxLength: 16_384 })) }), nothing),
   extract: defineStep('extract', text, nothing, long),
   update: defineStep('update', onVolume({ removed: texts, emptied: texts }), nothing, long),
   take: defineStep(
@@ -56,7 +56,13 @@ export const steps = {
       copies: Copies,
       stop: flag,
       isInPlace: flag,
-      together: Type.Optional(Type.Object({ id: text, hostIds: Type.Array(HostIdSchema) })),
+      together: Type.Optional(
+        Type.Object({
+          id: text,
+          hostIds: Type.Array(HostIdSchema),
+          witnesses: Type.Array(Type.Object({ id: text, hostId: HostIdSchema })),
+        }),
+      ),
     }),
     Type.Object({
       /** The time from the start of the step to the instant that was copied. */

@@ -66,7 +66,9 @@ export function workerDataHost(context: VolumesContext, copyRecorder: CopyRecord
     const { stop = false, together, onProgress } = options;
     const copies: CopyFacts[] = [];
     for (const { stack, name: volume } of refs) copies.push(await localCopies.current(stack, volume, signal));
-    const others = together && { together: { id: together.id, hostIds: [...together.hostIds] } };
+    const others = together && {
+      together: { id: together.id, hostIds: [...together.hostIds], witnesses: [...(together.witnesses ?? [])] },
+    };
     const startMs = clock.nowMs();
     using stack = new DisposableStack();
     const step = stack.use(
@@ -101,8 +103,8 @@ export function workerDataHost(context: VolumesContext, copyRecorder: CopyRecord
       }
       return [...entries.values()];
     },
-    async *archive(dockerName, signal) {
-      using step = await client.open(steps.archive, dockerName, signal);
+    async *archive(dockerName, signal, skipped) {
+      using step = await client.open(steps.archive, { dockerName, ...(skipped && { skipped }) }, signal);
       yield* step.output();
     },
     extract: (dockerName, input, signal) => client.run(steps.extract, dockerName, signal, { input }).then(ignore),

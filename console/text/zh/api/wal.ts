@@ -8,6 +8,15 @@ export const wal = {
   'wal.failing-log': '{database} 的最新提交尚未归档，主机丢失时将一并丢失',
   'wal.failing-upload': '{database} 的最新提交未能到达备份目标',
   'wal.failing-base': '{database} 的日志归档缺少基础备份',
+  'wal.base-standby': '该服务器是备库。请用 `SELECT pg_promote()` 将其提升。',
+  'wal.base-wal-level': '该服务器设置了 wal_level=minimal。请将其设为 replica。',
+  'wal.base-slots': '该服务器没有空闲的复制槽。请调高 max_replication_slots。',
+  'wal.base-layout': '请将数据目录和所有表空间放在数据库的卷中，并将 pg_wal 放在数据目录中。',
+  'wal.base-other-volume': '该服务器还可以写入 {volume}。请以只读方式挂载该卷，或不备份该卷。',
+  'wal.base-not-ready': '该服务器不健康。',
+  'wal.base-log-lost': '该服务器已删除备份所需的日志。',
+  'wal.base-cut-short':
+    'PostgreSQL 的在线备份被中断。如果服务器没有重启，请检查其可用磁盘空间和 max_slot_wal_keep_size。{reason}',
   'wal.gap': '{database} 的日志归档在 {at} 之前有缺口，因为服务器删除了未及时归档的日志',
   'wal.event-trimmed': '为不超出默认备份的磁盘预算，{database} 的日志归档现从 {at} 开始',
   'wal.out-of-range':

@@ -11,6 +11,7 @@ import { deletablePlaces } from '../../core/deletions.ts';
 import { type DataPoint, lastWithData } from '../../core/last-with-data.ts';
 import { type AnyBackup, isOffSite } from '../../core/places.ts';
 import { isBeingRestored } from '../../core/readers.ts';
+import { inOrderOfGivingUp } from '../../wal/core/spare-bases.ts';
 import { scheduleKeyOf, stateKeyOf } from '../records.ts';
 import { isDisposable, msOf, retentionRules, scheduleOf } from './schedules.ts';
 
@@ -124,7 +125,8 @@ export function backupToGiveUp(
     (each) => each.isDefault && each.cause !== 'base' && each.id !== failedId && isOfCurrentStack(view, stack, each),
   );
   const kept = [own[0], own.find(isComplete), ...irreplaceableOf(own)];
-  return own.findLast((backup) => !kept.includes(backup) && !isBeingRestored(view, backup.id))?.id;
+  const spare = own.filter((backup) => !kept.includes(backup) && !isBeingRestored(view, backup.id));
+  return inOrderOfGivingUp(view, stack, spare.toReversed())[0]?.id;
 }
 
 /** Checks whether a backup expires once its stack is removed. Off-site backups stay. */

@@ -19,6 +19,10 @@ const BASE_INTERVAL_MS = 10 * 60_000;
 /** A backup is recorded some time after its copy, and needs the log since then. */
 const SETTLED_MS = 10 * 60_000;
 
+/** Returns how far the logs of a stack reach back. */
+export const logWindowMsOf = (view: CatalogView, stack: string): number =>
+  Math.max(WINDOW_DAYS_MIN, scheduleOf(view, stack).keep.daily) * DAY_MS;
+
 const meshBytesOf = (pieces: readonly WalPiece[]): number => storedBytesOf(archivesIn(pieces.map(({ data }) => data)));
 
 /** Checks whether all logs together exceed a budget, and that of a database exceeds its share: its team's, divided among that team's logs. */
@@ -54,7 +58,7 @@ export function planLogRetention(view: CatalogView, id: DatabaseId, circumstance
   const { nowMs, isOngoing, isOverShare, isRetentionUnsure } = circumstances;
   const archive = walArchiveOf(view, id);
   const backups = finishedBackups(view, id.stack);
-  const oldestMs = nowMs - Math.max(WINDOW_DAYS_MIN, scheduleOf(view, id.stack).keep.daily) * DAY_MS;
+  const oldestMs = nowMs - logWindowMsOf(view, id.stack);
   const keptSinceMs = isRetentionUnsure ? 0 : oldestMs;
   const all = basedChainsOf(archive, backups, isOngoing);
   // The last chain of a database that is down has its newest data, however old that is.
@@ -81,7 +85,7 @@ export function planLogRetention(view: CatalogView, id: DatabaseId, circumstance
     backup.only?.[0] === id.name &&
     !kept.some((base) => base.backup === backup) &&
     Date.parse(backup.takenAt) < (kept.at(-1)?.takenMs ?? keptSinceMs);
-  // A new base lets the next run trim the log. Each pauses the database, so they do not follow each other closely.
+  // A new base lets the next run trim the log. Each reads the whole database, so they do not follow each other closely.
   const freshMs = isOverShare && !isTrimmed ? nowMs - BASE_INTERVAL_MS : oldestMs;
   const fresh = (current?.bases ?? []).filter((base) => kept.includes(base) && base.takenMs > freshMs);
   const hasBase = (place: string) =>

@@ -19,6 +19,27 @@ SELECT pg_replication_slot_advance(slot_name, :'lsn') FROM pg_replication_slots
 WHERE slot_name = :'slot' AND restart_lsn < :'lsn' \\g /dev/null
 `;
 
+export const PROBE_BASE_SH = `volume=$2
+session_options='-c role=none -c default_transaction_read_only=off'
+export PGUSER="\${POSTGRES_USER:-postgres}" PGDATABASE=postgres PGAPPNAME="$1"
+export PGOPTIONS="$session_options -c search_path=pg_catalog -c log_statement=none -c log_min_duration_statement=-1 -c log_duration=off -c statement_timeout=0"
+set -- psql --no-psqlrc --quiet --set ON_ERROR_STOP=1 --set slot="$1"
+(cd "$PGDATA" && pwd -P)
+[ ! -L "$PGDATA/pg_wal" ] || exec echo layout
+exec "$@" --no-align --tuples-only --set volume="$volume" <<'END'
+SELECT CASE
+  WHEN pg_is_in_recovery() THEN 'standby'
+  WHEN current_setting('wal_level') = 'minimal' THEN 'wal-level'
+  WHEN (SELECT count(*) FROM pg_replication_slots) >= current_setting('max_replication_slots')::int THEN 'slots'
+  WHEN EXISTS (
+    SELECT FROM pg_tablespace, pg_tablespace_location(oid) AS location
+    WHERE location LIKE '/%' AND NOT starts_with(location, :'volume' || '/')
+  ) THEN 'layout'
+  ELSE 'none'
+END;
+END
+`;
+
 export const READ_LOG_SH = `session_options='-c role=none -c default_transaction_read_only=off'
 export PGUSER="\${POSTGRES_USER:-postgres}" PGDATABASE=postgres PGAPPNAME="$1"
 export PGOPTIONS="$session_options -c search_path=pg_catalog -c log_statement=none -c log_min_duration_statement=-1 -c log_duration=off -c statement_timeout=0"
@@ -82,4 +103,21 @@ fi
 rm -rf "$log"
 kill -INT $!
 wait $!
+`;
+
+export const START_BASE_SQL = `SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout' \\g /dev/null
+SELECT pg_create_physical_replication_slot('shoal_base_' || pg_backend_pid(), true, true) \\g /dev/null
+SELECT current_setting('server_version_num')::int >= 150000 AS has_new_names \\gset
+\\if :has_new_names
+SELECT pg_backup_start('shoal', true) AS start \\gset
+\\else
+SELECT pg_start_backup('shoal', true, false) AS start \\gset
+\\endif
+`;
+
+export const STOP_BASE_SQL = `\\if :has_new_names
+SELECT labelfile AS label FROM pg_backup_stop(false) \\gset
+\\else
+SELECT labelfile AS label FROM pg_stop_backup(false, false) \\gset
+\\endif
 `;

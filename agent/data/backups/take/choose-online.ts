@@ -1,0 +1,72 @@
+import { dataPathOf } from '../../../../protocol/data/database-engines.ts';
+import { messageOfError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../protocol/messages/template.ts';
+import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
+import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
+import { keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
+import { askServer } from '../../databases/ask-server.ts';
+import { deployedVersionOf } from '../../databases/core/databases.ts';
+import { serverOf } from '../../databases/server-of.ts';
+import type { PlannedVolume, VolumeSet } from '../core/plan-backup.ts';
+import { parseBaseProbe } from '../wal/core/base-files.ts';
+import { probeBaseCommand } from '../wal/scripts.ts';
+import type { BackupRun } from './backup-run.ts';
+import type { OnlineServer } from './copy-online.ts';
+
+const PROBE_MS = 30_000;
+
+/** With `online`, its one volume is that of a PostgreSQL server, which is backed up without a pause. */
+export type CopiedSet = VolumeSet & { readonly online?: OnlineServer };
+
+/** Gives each running PostgreSQL server that would be paused a set of its own. It notes why if one cannot be backed up online. */
+export async function withOnlineSets(run: BackupRun, sets: readonly VolumeSet[]): Promise<CopiedSet[]> {
+  const result: CopiedSet[] = [];
+  for (const set of sets) {
+    const paused: PlannedVolume[] = [];
+    for (const volume of set.volumes) {
+      const online = set.mode === 'pause' ? await onlineServerOf(run, volume, set) : undefined;
+      if (online) result.push({ ...set, volumes: [volume], online });
+      else paused.push(volume);
+    }
+    if (paused.length > 0) result.push({ ...set, volumes: paused });
+  }
+  return result;
+}
+
+async function onlineServerOf(run: BackupRun, { database }: PlannedVolume, set: VolumeSet) {
+  if (database?.engine !== 'postgres') return undefined;
+  const containers = run.deps.view.containersOf(database.stack, database.name);
+  if (!containers.some((each) => isReachable(each) && each.phase === 'running')) return undefined;
+  const found = await probe(run, database, set);
+  if ('server' in found) return found;
+  run.step.note(msg('backing-up.not-online', { database: keyOfVolume(database), reason: found.reason }));
+  return undefined;
+}
+
+async function probe(
+  { deps, step }: BackupRun,
+  database: DatabaseRecord,
+  { hostId, volumes }: VolumeSet,
+): Promise<OnlineServer | { reason: Message }> {
+  const server = serverOf(deps, database, step.actor);
+  if (server?.hostId !== hostId) return { reason: msg('wal.base-not-ready') };
+  // The pause of that volume would pause the server, which could then not tell its position.
+  const written = deployedVersionOf(deps.records, database)?.version.spec.volumes?.find(
+    ({ name, readOnly }) => !readOnly && volumes.some((each) => each.name === name && !each.database),
+  );
+  if (written) return { reason: msg('wal.base-other-volume', { volume: `${database.stack}/${written.name}` }) };
+  const path = dataPathOf(database.engine, database.version);
+  try {
+    const asker = { tasks: deps.databaseTasks, clock: deps.clock };
+    // It must not wait for a dump to end.
+    const lasting = { ...server, isLasting: true };
+    const found = parseBaseProbe(
+      await askServer(asker, lasting, [...probeBaseCommand, path], { timeoutMs: PROBE_MS }),
+      path,
+    );
+    return 'folder' in found ? { server, ...found } : found;
+  } catch (error) {
+    return { reason: messageOfError(error) };
+  }
+}
