@@ -238,6 +238,9 @@ export class MemoryMesh {
       const site = options.sites?.[index];
       if (site !== undefined) this.network.place(identity.hostId, site);
       const dataplane = new FakeDataplane(identity.hostId, (subnet) => this.#canReach(identity.hostId, subnet));
+      const volumeFiles: FakeVolumeFiles = new FakeVolumeFiles(engine, this.clock, () =>
+        this.running.filter(({ id }) => !this.network.isCut(identity.hostId, id)).map(({ volumeFiles }) => volumeFiles),
+      );
       return new MemoryHost(
         index + 1,
         identity,
@@ -249,12 +252,8 @@ export class MemoryMesh {
         dataplane,
         secretFiles,
         new FakeUsageMeter(this.clock),
-        new FakeVolumeFiles(engine, this.clock, () =>
-          this.running
-            .filter(({ id }) => !this.network.isCut(identity.hostId, id))
-            .map(({ volumeFiles }) => volumeFiles),
-        ),
-        new FakeRestic(engine, this.clock, this.backupServer),
+        volumeFiles,
+        new FakeRestic(engine, volumeFiles, this.clock, this.backupServer),
         options.names?.[index],
       );
     });

@@ -22,6 +22,12 @@ export interface ReleaseFilesDeps extends ArchiveSpaceDeps, Pick<CatalogServices
 export function releaseFiles({ controllers, catalog, clock, blobs, meshBlobs }: ReleaseFilesDeps): void {
   /** The blobs that a list has named, with the time since which none does. */
   const unnamedSinceMs = new Map<Digest, number>();
+  // A list can name a blob and drop it again between two runs.
+  catalog.onChange((keys) => {
+    for (const key of keys.filter(fileListRecords.owns))
+      for (const name of Object.keys(catalog.get(key)?.value.files ?? {}))
+        unnamedSinceMs.set(digestOfFile(name), Infinity);
+  });
   controllers.define({
     name: 'backup-files',
     watches: [watchRecords(catalog, [fileListRecords])],

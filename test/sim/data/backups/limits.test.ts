@@ -71,7 +71,7 @@ it('stays within the quota if another backup finishes during an upload', () =>
     let isUploading = false;
     vi.spyOn(restic, 'backUp').mockImplementation(async (repository, request, signal) => {
       isUploading ||= request.path === paths.manifest;
-      if (isUploading) await upload.promise;
+      if (request.path === paths.manifest) await upload.promise;
       return backUp(repository, request, signal);
     });
     const id = await begin(mesh, 1, { ...take, places: ['mesh', 'main'] });

@@ -4,6 +4,8 @@ import { expect, it, vi } from 'vitest';
 import { createApi } from '../../../../agent/daemon/api.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
+import { blobsOfBackup, distinctBytesOf, fileListsIn } from '../../../../agent/storage/archives/core/archives-of.ts';
+import { digestOfFile, filesOf, pagesOf } from '../../../../agent/storage/archives/core/file-lists.ts';
 import { backupRecords } from '../../../../agent/storage/archives/records.ts';
 import { filesOfArchive, tarOfFiles } from '../../../../agent/storage/volumes/volume-files-fake.ts';
 import { limits } from '../../../../protocol/limits.ts';
@@ -20,8 +22,15 @@ const take = { kind: 'backup.create', stack: 'team' } as const;
 const latest = (mesh: MemoryMesh) =>
   mesh.running[0]?.platform.resources.view.list(backupRecords.prefix('team')).at(-1)?.value ?? expect.unreachable();
 const refOf = (mesh: MemoryMesh) =>
-  latest(mesh).volumes[0]?.refs.find((ref) => 'digest' in ref) ?? expect.unreachable();
-const holders = (mesh: MemoryMesh) => mesh.running.filter(({ layers }) => layers.stat(refOf(mesh).digest)?.isPinned);
+  latest(mesh).volumes[0]?.refs.find(({ place }) => place === 'mesh') ?? expect.unreachable();
+const viewOf = (mesh: MemoryMesh) => mesh.running[0]?.platform.resources.view ?? expect.unreachable();
+/** Returns the blob that has the data of the latest backup. */
+function packOf(mesh: MemoryMesh) {
+  const [list = expect.unreachable()] = fileListsIn(latest(mesh).volumes);
+  const names = [...filesOf({ pages: pagesOf(viewOf(mesh), list) }).keys()];
+  return digestOfFile(names.findLast((name) => name.startsWith('data/')) ?? expect.unreachable());
+}
+const holders = (mesh: MemoryMesh) => mesh.running.filter(({ layers }) => layers.stat(packOf(mesh))?.isPinned);
 const blobCount = (mesh: MemoryMesh) => mesh.hosts.flatMap(({ layers }) => layers.list()).length;
 const problemOf = async (mesh: MemoryMesh, command: Command) =>
   (await mesh.finished(1, await begin(mesh, 1, command), 200_000)).problem;
@@ -43,10 +52,10 @@ const withBackup = (play: (mesh: MemoryMesh, host: MemoryHost) => Promise<void>,
   });
 
 it('a backup is replicated if its host takes long to sync it, and begins to download its own replica meanwhile', () =>
-  withBackup(async (mesh, { layers }) => {
+  withBackup(async (mesh, { layers, services: { privateBlobs } }) => {
     const finishUpload = layers.finishUpload.bind(layers);
     vi.spyOn(layers, 'finishUpload').mockImplementation(async (id, digest) => {
-      while (layers.stat(digest) === undefined) await pause(mesh.clock, 100, signal);
+      while (privateBlobs.kept().has(digest) && layers.stat(digest) === undefined) await pause(mesh.clock, 100, signal);
       return finishUpload(id, digest);
     });
     expect(await problemOf(mesh, take)).toBeUndefined();
@@ -65,7 +74,7 @@ it('a backup is handed over in a drain, and replicated again after a host is los
 
 it('a damaged replica is skipped and repaired', () =>
   withBackup(async (mesh, host) => {
-    const { digest } = refOf(mesh);
+    const digest = packOf(mesh);
     host.layers.damage(digest, 10);
     expect(await rowOn(mesh, host)).toBe('saved');
     await mesh.advance(15_000);
@@ -76,7 +85,7 @@ it('a damaged replica is skipped and repaired', () =>
 
 it('the registry neither serves nor collects a backup, and its deletion frees the space', () =>
   withBackup(async (mesh, { layers, services: { registry } }) => {
-    const { digest } = refOf(mesh);
+    const digest = packOf(mesh);
     const stored = Buffer.from((await layers.readPiece(digest, 0)) ?? []);
     expect(stored.includes('saved')).toBe(false);
     for (const repository of ['team/web', 'docker.io/library/web']) {
@@ -95,7 +104,7 @@ it('the registry neither serves nor collects a backup, and its deletion frees th
     await deployed(mesh, 1, { kind: 'image.gc', hosts: mesh.hosts.map(({ id }) => id), graceMs: 0 });
     expect(holders(mesh)).toHaveLength(3);
     await mesh.run(1, { kind: 'backup.delete', stack: 'team', backup: latest(mesh).id });
-    await mesh.until('empty stores', () => blobCount(mesh) === 0, 5_000);
+    await mesh.until('empty stores', () => blobCount(mesh) === 0, 10_000);
   }));
 
 it("a backup leaves another team's private cluster, and is still read and written through it", () =>
@@ -150,20 +159,61 @@ it('default backups stay within their budget, and take no space from others', ()
     expect((await problemOf(mesh, take))?.detail).toContain('Not enough hosts have space');
   }));
 
-it('data that no backup has recorded is freed after its operation', () =>
+it('data that no backup has recorded is freed a day after its operation', () =>
   withBackup(async (mesh, host) => {
     const options = { backupId: latest(mesh).id, stack: 'team', signal };
-    await mesh.settle(
-      host.services.places
-        .get('mesh')
-        .put({ tar: tarOfFiles(new Map()), volume: { stack: 'team', name: 'other' } }, options),
-    );
-    const blobsAfter = async (minutes: number) => {
-      await mesh.advance(minutes * 60_000);
-      await deployed(mesh, 1, { kind: 'image.gc', hosts: [host.id], graceMs: 0 });
+    const recorded = host.layers.list().length;
+    const content = { tar: tarOfFiles(new Map()), volume: { stack: 'team', name: 'other' } };
+    await mesh.settle(host.services.places.get('mesh').put(content, options));
+    const blobsAfter = async (hours: number) => {
+      mesh.clock.sleep(hours * 3_600_000);
+      await mesh.advance(11 * 60_000);
       return host.layers.list().length;
     };
-    expect([await blobsAfter(2), await blobsAfter(5)]).toEqual([3, 2]);
+    expect(await blobsAfter(23)).toBeGreaterThan(recorded);
+    expect(await blobsAfter(1)).toBe(recorded);
+  }));
+
+it('a backup stores only what has changed, and stays whole when the earlier ones are deleted', () =>
+  withBackup(async (mesh, host) => {
+    const { files } = onlyReplica(mesh);
+    const random = () => randomBytes(600_000).toString('base64');
+    const storedBytes = () => host.layers.list().reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    files.set('kept', random()).set('removed', random());
+    await deployed(mesh, 1, take);
+    const fullBytes = latest(mesh).volumes[0]?.addedBytes ?? 0;
+    files.set('row', 'changed').delete('removed');
+    await deployed(mesh, 1, take);
+    await mesh.advance(1_000);
+    expect(latest(mesh).volumes[0]?.addedBytes).toBeLessThan(fullBytes / 100);
+    for (const { value } of viewOf(mesh).list(backupRecords.prefix('team')).slice(0, -1))
+      await mesh.run(1, { kind: 'backup.delete', stack: 'team', backup: value.id });
+    await mesh.until(
+      'the space',
+      () => storedBytes() === distinctBytesOf(blobsOfBackup(viewOf(mesh), latest(mesh))),
+      90_000,
+    );
+    expect(storedBytes()).toBeLessThan(0.7 * fullBytes);
+    expect(await rowOn(mesh, host)).toBe('changed');
+  }));
+
+it('a backup shares nothing with those of another stack, or from before a rotation of the mesh key', () =>
+  withBackup(async (mesh) => {
+    const digestsOf = (stack: string) => {
+      const { value } = viewOf(mesh).list(backupRecords.prefix(stack)).at(-1) ?? expect.unreachable();
+      return new Set(blobsOfBackup(viewOf(mesh), value).map(({ digest }) => digest));
+    };
+    const first = digestsOf('team');
+    await deployed(mesh, 1, { ...deployOf('db', 1, { volumes: [data] }), stack: 'other' });
+    await deployed(mesh, 1, { ...take, stack: 'other' });
+    await deployed(mesh, 1, take);
+    await mesh.advance(1_000);
+    expect(digestsOf('team').isDisjointFrom(first)).toBe(false);
+    expect(digestsOf('other').isDisjointFrom(first)).toBe(true);
+    await deployed(mesh, 1, { kind: 'key.rotate' });
+    await deployed(mesh, 1, take);
+    await mesh.advance(1_000);
+    expect(digestsOf('team').isDisjointFrom(first)).toBe(true);
   }));
 
 it('files are listed and downloaded from either place', () =>
@@ -216,7 +266,7 @@ it('files are listed and downloaded from either place', () =>
     const huge = (await ask('files', { place: 'main' })).json();
     expect([huge.isTruncated, huge.items.length]).toEqual([true, limits.listedBackupFiles]);
     expect((await ask('files', {}, 'guest')).statusCode).toBe(403);
-    for (const { layers } of mesh.hosts) layers.damage(refOf(mesh).digest, 10);
+    for (const { layers } of mesh.hosts) layers.damage(packOf(mesh), 10);
     const request = { backup: latest(mesh).id, stack: 'team', volume: 'data' };
     const { chunks } = await mesh.settle(host.platform.backupFiles.read(request, await authenticate('admin'), signal));
     expect((await filesOfArchive(Buffer.concat(await Array.fromAsync(chunks)))).get('row')).toBe('saved');

@@ -3,6 +3,8 @@ import { finishedBackups, stacksInBackup } from '../../../../agent/data/backups/
 import { readDefinition } from '../../../../agent/data/backups/definition.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
 import { manifestRecords } from '../../../../agent/images/registry/records.ts';
+import { fileLists } from '../../../../agent/storage/archives/core/file-lists.ts';
+import { keptArchives } from '../../../../agent/storage/archives/core/kept-archives.ts';
 import { readDatabase } from '../../../../agent/storage/volumes/core/database-owners.ts';
 import { readApp } from '../../../../agent/workloads/apps/core/apps.ts';
 import { backupIdOf } from '../../../../protocol/ids.ts';
@@ -24,11 +26,11 @@ const developerOf = (team: string) =>
 const blobCount = (mesh: MemoryMesh) =>
   new Set(mesh.running.flatMap(({ layers }) => layers.list().map(({ digest }) => digest))).size;
 
-function readSlowly(mesh: MemoryMesh, { volumeFiles }: MemoryHost) {
-  const archive = volumeFiles.archive.bind(volumeFiles);
-  return vi.spyOn(volumeFiles, 'archive').mockImplementation(async function* (volume, signal) {
-    await pause(mesh.clock, 5_000, signal);
-    yield* archive(volume, signal);
+function readSlowly(mesh: MemoryMesh, { restic }: MemoryHost) {
+  const backUp = restic.backUp.bind(restic);
+  return vi.spyOn(restic, 'backUp').mockImplementation(async (repository, request, signal) => {
+    if ('dockerName' in request.source) await pause(mesh.clock, 5_000, signal);
+    return backUp(repository, request, signal);
   });
 }
 
@@ -54,7 +56,7 @@ it('feeds all places from one pause, and keeps what one has if another fails', (
     expect(await site.run({ places: both })).toMatch(/is partial.*main.*cannot be reached/);
     expect(site.list()[0]).toMatchObject({ places: ['mesh'], volumes: { length: 2 } });
     for (const { id } of site.list()) await mesh.run(1, { kind: 'backup.delete', stack: 'shop', backup: id });
-    await mesh.until('empty stores', () => blobCount(mesh) === 0, 5_000);
+    await mesh.until('empty stores', () => blobCount(mesh) === 0, 90_000);
   }));
 
 it('selects parts, and reads a volume whose copy does not fit only as its mode allows', () =>
@@ -86,16 +88,20 @@ it('runs the command in the sidecar that mounts the volume, which is back when a
     expect((await mesh.finished(1, id)).problem?.detail).toMatch(/\.store with exit code 1/);
   }));
 
-it('leaves nothing of a backup before a release command if a host dies', () =>
+it('lists nothing of a backup before a release command if a host dies, and frees it within a day', () =>
   withShop(async (site) => {
     const { mesh, second } = site;
     readSlowly(mesh, second);
     const id = await site.start({ cause: 'release-command' });
-    await mesh.until('one volume', () => blobCount(mesh) === 1);
+    await mesh.until('one volume', () =>
+      fileLists(site.first.platform.resources.view).some(({ isComplete }) => isComplete),
+    );
     powerOff(mesh, second);
     expect(await site.ended(id)).toContain(second.name);
     await site.idle();
-    expect([site.list(), blobCount(mesh)]).toEqual([[], 0]);
+    expect(site.list()).toEqual([]);
+    const later = mesh.clock.nowMs() + 25 * 3_600_000;
+    expect(keptArchives(site.first.platform.resources.view, later).archives.size).toBe(0);
   }));
 
 it('refuses no move, rename or removal, and outlasts its stack', () =>

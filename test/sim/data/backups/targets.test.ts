@@ -176,7 +176,9 @@ it('backs up the other volumes when one fails, and follows the settings of each'
       request.onProgress?.(2 ** 40);
       return upload(target, request, signal);
     });
-    expect(await site.run()).toMatch(/shop\/two.*sparse files/);
+    // restic would read the holes of its sparse files.
+    expect(await site.run()).toBeUndefined();
+    expect([...site.stored.snapshots.values()].map(({ path }) => path)).toContain('/shop.two.tar');
     const settings = { kind: 'volume.update', stack: 'shop' } as const;
     await mesh.run(1, { ...settings, volume: 'one', backupMode: 'stop' });
     await mesh.run(1, { ...settings, volume: 'two', backupCommand: ['false'] });

@@ -12,6 +12,7 @@ import {
 } from '../../../../images/registry/records.ts';
 import {
   backupRecords,
+  fileListRecords,
   meshBackupRecords,
   seedRecords,
   walPieceRecords,
@@ -32,6 +33,7 @@ const dataKinds = [
   volumeRecords,
   seedRecords,
   backupRecords,
+  fileListRecords,
   meshBackupRecords,
   scheduleRecords,
   meshScheduleRecord,

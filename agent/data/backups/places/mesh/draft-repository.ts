@@ -3,6 +3,7 @@ import { ShoalError } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { FileListRef } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { Archive } from '../../../../foundation/lib/archive-file.ts';
+import { pause } from '../../../../foundation/lib/pause.ts';
 import { type ArchiveOwner, explainStoreError } from '../../../../storage/archives/archive-store.ts';
 import { storedBytesOf } from '../../../../storage/archives/core/archives-of.ts';
 import { dropListWrites } from '../../../../storage/archives/core/drop-writes.ts';
@@ -20,6 +21,8 @@ import type { ServedFiles } from '../restic/restic.ts';
 
 /** restic waits while this many files have yet to reach a second host. */
 const UNREPLICATED_MAX = 4;
+/** Trackers hear of a new replica with a delay. */
+const LOCATE = { attempts: 5, delayMs: 1_000 };
 /** So many pages fit in one message. */
 const PAGES_PER_WRITE = 8;
 
@@ -104,8 +107,11 @@ export class DraftRepository implements ServedFiles {
   async complete(signal: AbortSignal): Promise<void> {
     await this.#replicated(0, signal);
     const blobs = blobsOfFiles(this.sizes).map(({ digest, storedBytes }) => ({ digest, sizeBytes: storedBytes }));
-    const lost = await this.#deps.meshBlobs.replication.ensureReplicated(blobs).catch(explainStoreError);
-    if (lost.length > 0) throw new ShoalError('host-unreachable', msg('archives.base-lost'));
+    const findLost = () => this.#deps.meshBlobs.replication.ensureReplicated(blobs).catch(explainStoreError);
+    for (let attempt = 1; (await findLost()).length > 0; attempt++) {
+      if (attempt === LOCATE.attempts) throw new ShoalError('host-unreachable', msg('archives.base-lost'));
+      if (!(await pause(this.#deps.clock, LOCATE.delayMs, signal))) break;
+    }
     signal.throwIfAborted();
     await this.#writePages({ ...this.#options.head, isComplete: true }, (name) => this.sizes.has(name));
   }

@@ -7,7 +7,7 @@ import { itemsOfTexts } from '../../../../../protocol/storage/seed-archive.ts';
 import type { FakeEngine } from '../../../../foundation/docker/engine-fake.ts';
 import type { Clock } from '../../../../foundation/lib/clock.ts';
 import { pause } from '../../../../foundation/lib/pause.ts';
-import { tarOfFiles } from '../../../../storage/volumes/volume-files-fake.ts';
+import { type FakeVolumeFiles, tarOfFiles } from '../../../../storage/volumes/volume-files-fake.ts';
 import { pathWithin } from '../file-paths.ts';
 import type { BackupRequest, BackupResult, Repository, Restic, ResticSnapshot } from './restic.ts';
 import { resticError } from './restic-errors.ts';
@@ -59,10 +59,13 @@ export class FakeRestic implements Restic {
   /** The files of this host's paths. */
   readonly hostPaths = new Map<string, Map<string, string>>();
   readonly #engine: FakeEngine;
+  readonly #volumeFiles: FakeVolumeFiles;
   readonly #clock: Clock;
   readonly #locks = new Set<FakeLock>();
 
-  constructor(engine: FakeEngine, clock: Clock, server: FakeBackupServer) {
+  /** @param volumeFiles writes what is restored from the mesh, so that its free space applies */
+  constructor(engine: FakeEngine, volumeFiles: FakeVolumeFiles, clock: Clock, server: FakeBackupServer) {
+    this.#volumeFiles = volumeFiles;
     this.#engine = engine;
     this.#clock = clock;
     this.server = server;
@@ -173,18 +176,19 @@ export class FakeRestic implements Restic {
     dockerName: string,
     signal: AbortSignal,
   ): Promise<void> {
-    const write = ({ content }: FakeSnapshot) => {
+    const filesOf = ({ content }: FakeSnapshot) => {
       if (content instanceof Uint8Array) throw resticError(repository.address, 'not a volume');
-      for (const [path, text] of content) this.#files(dockerName).set(path, text);
+      return new Map(content);
     };
     if (repository.served !== undefined) {
       await this.#wait(this.servedMs, signal);
-      return write(await this.#load(repository, id, signal));
+      const files = filesOf(await this.#load(repository, id, signal));
+      return this.#volumeFiles.extract(dockerName, tarOfFiles(files), signal);
     }
     const restore = () => {
-      const snapshot = this.#snapshot(repository, id);
+      const files = filesOf(this.#snapshot(repository, id));
       if (this.server.fault === 'damaged') throw resticError(repository.address, 'ciphertext verification failed');
-      write(snapshot);
+      for (const [path, text] of files) this.#files(dockerName).set(path, text);
     };
     const canLock = await this.open(repository, true, signal).then(
       () => true,
