@@ -4,6 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { createApi } from '../../../../agent/daemon/api.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
+import { hiddenBlobRecords } from '../../../../agent/images/blobs/records.ts';
 import { blobsOfBackup, distinctBytesOf, fileListsIn } from '../../../../agent/storage/archives/core/archives-of.ts';
 import { digestOfFile, filesOf, pagesOf } from '../../../../agent/storage/archives/core/file-lists.ts';
 import { backupRecords } from '../../../../agent/storage/archives/records.ts';
@@ -52,10 +53,11 @@ const withBackup = (play: (mesh: MemoryMesh, host: MemoryHost) => Promise<void>,
   });
 
 it('a backup is replicated if its host takes long to sync it, and begins to download its own replica meanwhile', () =>
-  withBackup(async (mesh, { layers, services: { privateBlobs } }) => {
+  withBackup(async (mesh, { layers, services: { catalog } }) => {
     const finishUpload = layers.finishUpload.bind(layers);
     vi.spyOn(layers, 'finishUpload').mockImplementation(async (id, digest) => {
-      while (privateBlobs.kept().has(digest) && layers.stat(digest) === undefined) await pause(mesh.clock, 100, signal);
+      while (catalog.get(hiddenBlobRecords.key(digest)) && layers.stat(digest) === undefined)
+        await pause(mesh.clock, 100, signal);
       return finishUpload(id, digest);
     });
     expect(await problemOf(mesh, take)).toBeUndefined();
