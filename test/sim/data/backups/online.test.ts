@@ -5,7 +5,6 @@ import type { VersionSpec } from '../../../../protocol/schemas/workloads/version
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
-import { withHaDatabase } from '../databases/ha-scenario.ts';
 import { context, Databases, withDatabase } from '../databases/scenario.ts';
 import { restoresOf } from './restore/scenario.ts';
 import { backupsAt, putTarget } from './scenario.ts';
@@ -156,16 +155,5 @@ it(
     const operation = await mesh.finished(1, await begin(mesh, 1, take));
     expect(operation.state).toBe('succeeded');
     expect(JSON.stringify(operation)).toContain('The server has wal_level=minimal');
-  }),
-);
-
-it(
-  'starts again on the new primary after a switchover',
-  withHaDatabase(async (_, patroni, mesh) => {
-    await mesh.advance(10_000);
-    const { primary, sync } = patroni.rolesOf();
-    slowBases(mesh, primary?.host ?? expect.fail(), () => patroni.switchOver());
-    await restoresOf(mesh, 'team').backUp();
-    expect(manualBackups(mesh).flatMap(({ volumes }) => volumes)).toMatchObject([{ hostId: sync?.host.id }]);
   }),
 );

@@ -81,14 +81,14 @@ it(
 it.for(['hands over', 'loses its host'])('copies again if the primary %s during a backup', (fault) =>
   withSite(async ({ mesh, patroni, primary, ...site }) => {
     const { host, files } = primary();
-    const clone = host.volumeFiles.clone.bind(host.volumeFiles);
-    vi.spyOn(host.volumeFiles, 'clone').mockImplementationOnce(async (name, aborted) => {
+    const archive = host.volumeFiles.archive.bind(host.volumeFiles);
+    vi.spyOn(host.volumeFiles, 'archive').mockImplementationOnce(async function* (name, aborted) {
       if (fault === 'hands over') patroni.switchOver();
       else mesh.kill(host.number);
       files.set('rows', 'half rewound').set = () => files;
       primary().files.set('rows', 'newest');
       await pause(mesh.clock, 5_000, aborted);
-      return clone(name, aborted);
+      yield* archive(name, aborted);
     });
     const team = restoresOf(mesh, 'team', () => (host.number % 3) + 1);
     expect(
