@@ -1,3 +1,4 @@
+import { itemsOf } from '../../../../test/framework/deploys.ts';
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../../test/framework/real-host.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
@@ -53,7 +54,8 @@ export async function measurePostgres(cluster: RealCluster) {
   );
   await host.exec('shoal', 'host', 'uncordon', 'h2');
   await inServer(host, `pgbench -i -q -I dtGp -s ${SCALE} && psql -c CHECKPOINT`);
-  const isIdle = async () => !(await host.exec('shoal', 'op', 'ls')).includes('running');
+  const isIdle = async () =>
+    (await itemsOf<{ state: string }>(host, '/v1/operations')).every(({ state }) => state !== 'running');
   await waitFor('the automatic backups', isIdle, IDLE_MS);
   const [server] = (await host.docker.listContainers()).filter(({ Names }) =>
     Names.some((name) => name.includes('big')),
