@@ -65,11 +65,13 @@ it.each([
     const server = appOn(mesh, 'db-data');
     const web = appOn(mesh, 'uploads');
     slowBases(mesh, server.host);
+    web.host.volumeFiles.cloneMs.final = 10;
     const seen = new Set<string>();
     let count = 0;
     const stop = mesh.clock.every(5, () => {
-      seen.add(`db ${server.container.state}`).add(`web ${web.container.state}`);
-      if (web.container.state !== 'running') return;
+      const { state } = appOn(mesh, 'uploads').container;
+      seen.add(`db ${appOn(mesh, 'db-data').container.state}`).add(`web ${state}`);
+      if (state !== 'running') return;
       count++;
       web.files.set('rows', `${count}`);
       server.files.set('rows', `${count}`);
