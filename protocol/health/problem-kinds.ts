@@ -20,6 +20,7 @@ export const problemKinds = {
   'archive.gap': 'warning',
   'backup.check-failed': 'warning',
   'backup.damaged': 'critical',
+  'backup.low-space': 'warning',
   'backup.overdue': 'warning',
   'backup.prune-failed': 'warning',
   'backup.unreachable': 'warning',

@@ -11,13 +11,15 @@ export const archives = {
   'archives.event-seed-deleted': 'Uploaded directory {id} deleted',
   'archives.too-large': 'The mesh can store at most {max} in one archive.',
   'archives.no-space':
-    'Not enough hosts have space for the data. Raise SHOAL_IMAGES_QUOTA, or delete backups or images.',
+    'Not enough hosts have space for the data. Delete backups, or see what uses the disks with: shoal host df',
   'archives.no-host': 'No member that this stack may use is up, so the mesh cannot store its data. Check the hosts.',
   'archives.not-replicated':
     'Could not copy the data to a second host. Check the hosts and try again. Last error: {reason}',
   'archives.over-budget':
     'The backup does not fit in the disk budget of default backups on {host}, where {left} is left for this stack. Delete old backups, give the stack its own schedule, or ask a mesh admin to raise the budget.',
-  'archives.disk-low': 'The default backup would leave too little disk space on {host}. Free some space there.',
+  'archives.disk-low':
+    'The data would leave too little disk space on {host}, where {left} is left for backups. Free some space there, or delete old backups.',
+  'archives.needs': 'The backup needs about {size}, so it was not started. {reason}',
   'archives.corrupt': 'The stored data is corrupt.',
   'archives.unavailable':
     'No reachable host has an intact copy of the data. Start the hosts that are down, or use another backup.',

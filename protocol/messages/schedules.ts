@@ -6,6 +6,13 @@ export const schedules = {
   'schedules.still-running': 'The previous backup is still running. Check it with: shoal op show {id}',
   'schedules.overdue': 'A backup of stack {stack} is overdue',
   'schedules.mesh-overdue': 'A backup of the mesh is overdue',
+  'schedules.kept-fewer':
+    'Stack {stack} keeps only {count} default {count|backup|backups}, because more do not fit. To keep more, free disk space, or ask a mesh admin to raise the disk budget of default backups.',
+  'schedules.low-space': 'The backups of stack {stack} will soon no longer fit in the mesh',
+  'schedules.room-left':
+    'Even without the old backups that Shoal may delete, {host} leaves only {left} for the next one.',
+  'schedules.fix-low-space':
+    'Free disk space, raise the budget with "shoal setting set default-backups --budget-percent", or back up the stack to an off-site target.',
   'schedules.daily':
     'The data is backed up daily in the mesh, which pauses its apps for at most {seconds} s (to turn this off: shoal backup schedule {stack} --off).',
   'schedules.one-host':

@@ -144,6 +144,7 @@ export const USAGE_COLUMNS: readonly Column<HostImageUsage>[] = [
   { title: 'PINNED', cell: (usage) => formatBytes(usage.pinnedBytes), isNumber: true },
   { title: 'QUOTA', cell: (usage) => formatBytes(usage.quotaBytes), isNumber: true },
   { title: 'USED%', cell: percent, isNumber: true },
+  { title: 'BACKUPS', cell: (usage) => formatBytes(usage.backupBytes ?? 0), isNumber: true },
   { title: 'DISK FREE', cell: (usage) => formatBytes(usage.diskFreeBytes), isNumber: true },
 ];
 

@@ -36,8 +36,8 @@ export async function writePrivateFile(path: string, content: string | Uint8Arra
   }
 }
 
-/** Returns the free space of the disk that holds a directory. */
-export async function diskFreeBytes(directory: string): Promise<number> {
-  const { bavail, bsize } = await statfs(directory);
-  return bavail * bsize;
+/** Returns the size and the free space of the disk that holds a directory. */
+export async function diskSpaceOf(directory: string): Promise<{ diskBytes: number; diskFreeBytes: number }> {
+  const { blocks, bavail, bsize } = await statfs(directory);
+  return { diskBytes: blocks * bsize, diskFreeBytes: bavail * bsize };
 }

@@ -66,6 +66,7 @@ export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
   'archive.gap': showDatabase,
   'backup.check-failed': showTarget,
   'backup.damaged': showTarget,
+  'backup.low-space': () => ({ operation: 'getDiskUsage', query: {} }),
   'backup.overdue': ({ stack }) => ({ operation: 'createBackup', body: stack ? { stack } : {} }),
   'backup.prune-failed': showTarget,
   'backup.unreachable': showTarget,

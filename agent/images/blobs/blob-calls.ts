@@ -84,7 +84,8 @@ export const locateCall = defineCall('images.locate', {
 
 /** Asks a host to store a replica of a blob. It responds once the blob is on its disk. */
 export const keepCall = defineCall('images.keep', {
-  request: Type.Object({ digest: DigestSchema, sizeBytes: size }),
+  // The request can arrive before the record that makes the blob backup data.
+  request: Type.Object({ digest: DigestSchema, sizeBytes: size, isBackup: Type.Optional(Type.Boolean()) }),
   response: NoFields,
   // Callers add the transfer time of the blob.
   timeoutMs: 30_000,

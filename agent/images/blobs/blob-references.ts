@@ -1,6 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
 import type { StoreUsage } from './blob-store/blob-store.ts';
 import type { UpstreamAccess } from './blobs.ts';
 
@@ -40,8 +41,8 @@ export interface BlobBucket {
 export interface ReplicaRules {
   /** Returns the members that must not keep a blob. `keptBlobs` returns a new map when they change. */
   barredHostsOf(digest: Digest): readonly HostId[];
-  /** Returns the size of this host's replicas that have their own budget, and so take no space from pushes. */
-  budgetedBytes(): number;
-  /** Checks whether a replica fits in its budget on this host. Returns undefined if it has none. */
-  fitsBudget(digest: Digest, usage: StoreUsage): boolean | undefined;
+  /** Checks whether a blob is backup data, which does not count toward the store's quota. */
+  isBackup(digest: Digest): boolean;
+  /** Says why this host has no room for a replica of backup data, which its catalog may not list yet. */
+  whyNoRoom(blob: { readonly digest: Digest; readonly sizeBytes: number }, usage: StoreUsage): Message | undefined;
 }

@@ -4,7 +4,14 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { appendBytes } from './blob-store/append-bytes.ts';
-import type { BlobPieces, BlobStore, BlobStoreEvent, StoredBlob, StoreUsage } from './blob-store/blob-store.ts';
+import type {
+  BlobKind,
+  BlobPieces,
+  BlobStore,
+  BlobStoreEvent,
+  StoredBlob,
+  StoreUsage,
+} from './blob-store/blob-store.ts';
 import { readWhole } from './blob-store/read-whole.ts';
 import type {
   Blobs,
@@ -96,8 +103,8 @@ export class FakeBlobs implements Blobs {
     return () => this.#handlers.delete(handler);
   }
 
-  open(digest: Digest, sizeBytes: number): Promise<BlobPieces> {
-    return this.#store.open(digest, sizeBytes);
+  open(digest: Digest, sizeBytes: number, kind?: BlobKind): Promise<BlobPieces> {
+    return this.#store.open(digest, sizeBytes, kind);
   }
 
   complete(digest: Digest, mismatchError?: Error): Promise<{ readonly ok: boolean }> {
@@ -124,8 +131,8 @@ export class FakeBlobs implements Blobs {
     return this.#store.putPiece(digest, piece, bytes, sha256);
   }
 
-  beginUpload() {
-    return this.#store.beginUpload();
+  beginUpload(kind?: BlobKind) {
+    return this.#store.beginUpload(kind);
   }
 
   append(id: string, bytes: Uint8Array) {

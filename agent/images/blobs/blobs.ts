@@ -1,7 +1,15 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { AllowList } from '../../../protocol/foundation/egress.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import type { BlobPieces, BlobStoreEvent, PutPiece, StoredBlob, StoreUsage, Upload } from './blob-store/blob-store.ts';
+import type {
+  BlobKind,
+  BlobPieces,
+  BlobStoreEvent,
+  PutPiece,
+  StoredBlob,
+  StoreUsage,
+  Upload,
+} from './blob-store/blob-store.ts';
 
 /** The address of another member's piece server. */
 export interface PieceSource {
@@ -87,7 +95,7 @@ export interface Blobs {
   stats(): Promise<TransferStats>;
   onEvent(handler: (event: BlobStoreEvent) => void): () => void;
 
-  open(digest: Digest, sizeBytes: number): Promise<BlobPieces>;
+  open(digest: Digest, sizeBytes: number, kind?: BlobKind): Promise<BlobPieces>;
   complete(digest: Digest, mismatchError?: Error): Promise<{ readonly ok: boolean }>;
   fail(digest: Digest, error: Error): Promise<void>;
   /** Reads a small, complete blob into memory. @throws ShoalError not-found, too-large */
@@ -95,7 +103,7 @@ export interface Blobs {
   write(bytes: Uint8Array, like?: Digest): Promise<Digest>;
   readPiece(digest: Digest, piece: number): Promise<Uint8Array | undefined>;
   putPiece(digest: Digest, piece: number, bytes: Uint8Array, sha256: string): Promise<PutPiece>;
-  beginUpload(): Promise<Upload>;
+  beginUpload(kind?: BlobKind): Promise<Upload>;
   append(id: string, bytes: Uint8Array): Promise<Upload>;
   finishUpload(id: string, digest: Digest): Promise<StoredBlob>;
   cancelUpload(id: string): Promise<void>;

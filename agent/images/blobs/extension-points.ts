@@ -35,7 +35,7 @@ export const keptBlobs = definePoint<() => ReadonlyMap<Digest, number>>({
 export const replicaRules = defineProvider<ReplicaRules>({
   name: 'blobs.replicaRules',
   description: 'Limits the hosts and the disk space of private blobs',
-  default: { barredHostsOf: () => [], budgetedBytes: () => 0, fitsBudget: () => undefined },
+  default: { barredHostsOf: () => [], isBackup: () => false, whyNoRoom: () => undefined },
 });
 
 /** On a worker, the registry and `PrivateBlobs.open` then get these blobs. */

@@ -8,6 +8,7 @@ import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Log } from '../../foundation/lib/log.ts';
+import type { BlobKind } from './blob-store/blob-store.ts';
 import type { Blobs } from './blobs.ts';
 import { pieceBytesOf, pieceCountOf } from './core/pieces.ts';
 import { hiddenBlobRecords, hideBlob } from './records.ts';
@@ -56,19 +57,19 @@ export class PrivateBlobs {
     return this.#kept;
   }
 
-  /** Writes a blob to this host's disk, and protects it from garbage collection until the result is disposed. */
+  /** Writes a blob to this host's disk, and protects it from garbage collection until the result is disposed. A claimed blob is backup data. */
   write(chunks: AsyncIterable<Uint8Array>, claim?: () => BlobClaim): Promise<SizedBlob & Disposable> {
-    return this.#write(chunks, (digest) => this.#hide(digest, false, claim?.()));
+    return this.#write(chunks, { isBackup: claim !== undefined }, (digest) => this.#hide(digest, false, claim?.()));
   }
 
-  /** Like `write`, but needs no record. Use it only for encrypted data, whose digest no client of the registry can know. */
+  /** Like `write`, but needs no record. Use it only for encrypted backup data, whose digest no client of the registry can know. */
   writeEncrypted(chunks: AsyncIterable<Uint8Array>): Promise<SizedBlob & Disposable> {
-    return this.#write(chunks, async () => {});
+    return this.#write(chunks, { isBackup: true }, async () => {});
   }
 
-  async #write(chunks: AsyncIterable<Uint8Array>, hide: (digest: Digest) => Promise<void>) {
+  async #write(chunks: AsyncIterable<Uint8Array>, kind: BlobKind, hide: (digest: Digest) => Promise<void>) {
     const { blobs, replication, clock, log } = this.#deps;
-    const { id } = await blobs.beginUpload();
+    const { id } = await blobs.beginUpload(kind);
     try {
       const hash = createHash('sha256');
       // The next chunk is produced while the store's thread writes this one.

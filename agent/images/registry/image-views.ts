@@ -200,7 +200,7 @@ export class ImageViews implements ImagePlatform {
   usage(): readonly HostImageUsage[] {
     return this.#deps.view.hosts().flatMap(({ hostId, name, record }) => {
       if (record?.blobs === undefined) return [];
-      const { port: _port, ...usage } = record.blobs;
+      const { port: _port, diskBytes: _disk, ...usage } = record.blobs;
       return [{ hostId, hostName: name, ...usage }];
     });
   }

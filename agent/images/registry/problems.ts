@@ -13,8 +13,7 @@ const ALMOST_FULL = 0.9;
 export function* findImageProblems({ view }: CheckedState, replications: readonly Replication[]): Generator<Finding> {
   for (const { hostId, name: host, status, record } of view.hosts()) {
     if (!isAlive(status) || record?.blobs === undefined) continue;
-    const { budgetedBytes = 0, quotaBytes, diskFreeBytes } = record.blobs;
-    const pinnedBytes = Math.max(0, record.blobs.pinnedBytes - budgetedBytes);
+    const { pinnedBytes, quotaBytes, diskFreeBytes } = record.blobs;
     const kind = 'image.store-full';
     const limitBytes = quotaBytes * PINNED_SHARE_MAX;
     const params = { host, used: formatBytes(pinnedBytes), limit: formatBytes(limitBytes) };

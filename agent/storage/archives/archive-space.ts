@@ -1,7 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { msg } from '../../../protocol/messages/message.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { memberRecords, ownerRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
@@ -9,15 +9,16 @@ import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { hostIntentRecords } from '../../foundation/hosts/records.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
-import { WRITE_COPIES } from '../../images/blobs/blob-peers.ts';
+import { COPIES, WRITE_COPIES } from '../../images/blobs/blob-peers.ts';
 import type { ReplicaRules } from '../../images/blobs/blob-references.ts';
 import type { StoreUsage } from '../../images/blobs/blob-store/blob-store.ts';
 import type { Blobs } from '../../images/blobs/blobs.ts';
 import type { BlobsServices } from '../../images/blobs/index.ts';
 import { hiddenBlobRecords } from '../../images/blobs/records.ts';
+import type { SizedBlob } from '../../images/blobs/replication/replication.ts';
 import { barredHostsOf } from './core/allowed-hosts.ts';
 import { storedBytesOf } from './core/archives-of.ts';
-import { type BudgetHost, whyOverBudget } from './core/budget.ts';
+import { type BudgetHost, budgetBytesOf, type Payer, type Room, roomAmong, roomOn } from './core/budget.ts';
 import { type KeptArchive, keptArchives } from './core/kept-archives.ts';
 import { backupRecords, fileListRecords, meshBackupRecords, seedRecords, walPieceRecords } from './records.ts';
 
@@ -48,11 +49,20 @@ function indexArchives(records: CatalogView, clock: Clock) {
   return {
     archives,
     sizes: new Map(archives.entries().map(([digest, { storedBytes }]) => [digest, storedBytes])),
-    budgeted: [...archives].filter(([, { isBudgeted }]) => isBudgeted),
     barredByTeam: new Map(teams.values().map((team) => [team, barredHostsOf(records, team)])),
     validUntilMs: hasClaims ? clock.monotonicMs() + CLAIM_CHECK_MS : Infinity,
   };
 }
+
+type Archives = ReadonlyMap<Digest, KeptArchive>;
+
+export interface RoomQuery extends Payer {
+  /** The hosts that write the backup, each with the disk space that it needs besides, such as for a temporary copy. */
+  readonly writers: ReadonlyMap<HostId, number>;
+}
+
+/** Returns the room for a backup now, or with other records, such as those after a deletion. Undefined if no host is known. */
+export type RoomEstimate = (query: RoomQuery, view?: CatalogView) => Room | undefined;
 
 /** Decides which hosts may keep an archive, and have room for it. */
 export class ArchiveSpace implements ReplicaRules {
@@ -80,61 +90,96 @@ export class ArchiveSpace implements ReplicaRules {
     return archive?.isOfStack ? (barredByTeam.get(archive.team) ?? []) : [];
   }
 
-  budgetedBytes(): number {
-    return storedBytesOf(this.#pinnedHere());
+  isBackup(digest: Digest): boolean {
+    return this.#index().archives.has(digest);
   }
 
-  fitsBudget(digest: Digest, usage: StoreUsage): boolean | undefined {
-    const archive = this.#index().archives.get(digest);
-    if (!archive?.isBudgeted) return undefined;
+  whyNoRoom({ digest, sizeBytes }: SizedBlob, usage: StoreUsage): Message | undefined {
+    // The writer has checked the budget for a blob whose record has yet to arrive.
+    const payer = this.#index().archives.get(digest) ?? { team: undefined, isBudgeted: false };
     const diskFreeBytes = usage.diskFreeBytes + (this.#deps.meshBlobs.localIndex.sizeOf(digest) ?? 0);
-    const host = { ...usage, diskFreeBytes, name: '', held: this.#pinnedHere() };
-    return whyOverBudget(this.#records, host, archive) === undefined;
+    const { leftBytes, reason } = roomOn(this.#records, this.#here({ ...usage, diskFreeBytes }), payer);
+    return sizeBytes > leftBytes ? reason : undefined;
+  }
+
+  /** Returns how much default backups and logs may use on this host. */
+  async budgetBytes(): Promise<number> {
+    return budgetBytesOf(this.#records, this.#here(await this.#deps.blobs.usage()));
   }
 
   /**
-   * Checks that this host and enough holders have room for a new archive, and returns the hosts that have none.
+   * Checks that this host and enough holders have room for a new blob, and returns the hosts that have none.
    *
    * @throws ShoalError disk-full, host-unreachable
    */
   async requireRoom(archive: KeptArchive): Promise<HostId[]> {
-    const { peers } = this.#deps.meshBlobs;
-    const barred = archive.isOfStack ? barredHostsOf(this.#records, archive.team) : [];
-    const allowed = [...new Set([peers.hostId, ...peers.alive()])].filter((hostId) => !barred.includes(hostId));
+    const { blobs, meshBlobs } = this.#deps;
+    const allowed = this.#allowedHosts(archive);
     if (allowed.length === 0) throw new ShoalError('host-unreachable', msg('archives.no-host'));
-    if (!archive.isBudgeted) return [];
-    const { blobs, view } = this.#deps;
     const usage = await blobs.usage();
     const diskFreeBytes = usage.diskFreeBytes + (this.writing.has(archive) ? archive.storedBytes : 0);
-    const held = [...this.writing].filter((each) => each.isBudgeted && each !== archive);
-    const here = { ...usage, diskFreeBytes, held, name: view.nameOf(peers.hostId) };
-    const full = this.#fullAmong(allowed, archive, { ...here, held: [...held, ...this.#pinnedHere()] });
+    const stored = this.#here({ ...usage, diskFreeBytes });
+    const here = { ...stored, held: [...stored.held, ...[...this.writing].filter((each) => each !== archive)] };
+    const hosts = new Map([...this.#others(this.#index().archives), [meshBlobs.peers.hostId, here]]);
+    const whyFull = (host: BudgetHost | undefined) => {
+      const room = host && roomOn(this.#records, host, archive);
+      return room && archive.storedBytes > room.leftBytes ? room.reason : undefined;
+    };
+    const full = allowed.filter((hostId) => whyFull(hosts.get(hostId)));
     const isShort = allowed.length - full.length < WRITE_COPIES;
-    // This host writes the archive first, even if it does not keep it.
-    const reason = (isShort ? full[0]?.reason : undefined) ?? whyOverBudget(this.#records, here, archive);
+    // This host writes the blob first, even if it does not keep it.
+    const reason = whyFull(here) ?? (isShort && full[0] ? whyFull(hosts.get(full[0])) : undefined);
     if (reason !== undefined) throw new ShoalError('disk-full', reason);
-    return full.map(({ hostId }) => hostId);
+    return full;
   }
 
-  /** For other hosts, this is an estimate from their records. Each host checks again before it stores a replica. */
-  #fullAmong(hostIds: readonly HostId[], archive: KeptArchive, here: BudgetHost) {
+  /** Measures this host's disk, and returns a function that estimates the room for a whole backup of a stack. */
+  async estimateRoom(): Promise<RoomEstimate> {
+    const { blobs, meshBlobs, clock } = this.#deps;
+    const usage = await blobs.usage();
+    return (query, view) => {
+      const { archives } = view ? keptArchives(view, clock.nowMs()) : this.#index();
+      const hosts = new Map([...this.#others(archives), [meshBlobs.peers.hostId, this.#here(usage, archives)]]);
+      const roomOf = (hostId: HostId) => {
+        const host = hosts.get(hostId);
+        if (host === undefined) return [];
+        // A host frees deleted data after a delay. Without this, more would be deleted meanwhile.
+        const freedBytes = Math.max(0, host.backupBytes - storedBytesOf(host.held));
+        const diskFreeBytes = host.diskFreeBytes + freedBytes - (query.writers.get(hostId) ?? 0);
+        return roomOn(this.#records, { ...host, diskFreeBytes }, query);
+      };
+      const holders = this.#allowedHosts({ ...query, isOfStack: true }).flatMap(roomOf);
+      return roomAmong(holders, [...query.writers.keys()].flatMap(roomOf), COPIES);
+    };
+  }
+
+  #allowedHosts({ isOfStack, team }: Pick<KeptArchive, 'isOfStack' | 'team'>): HostId[] {
+    const { peers } = this.#deps.meshBlobs;
+    const barred = isOfStack ? barredHostsOf(this.#records, team) : [];
+    return [...new Set([peers.hostId, ...peers.alive()])].filter((hostId) => !barred.includes(hostId));
+  }
+
+  #here(usage: StoreUsage, archives: Archives = this.#index().archives) {
+    const { peers, localIndex } = this.#deps.meshBlobs;
+    const held = [...archives].flatMap(([digest, archive]) => (localIndex.isPinned(digest) ? archive : []));
+    return { ...usage, held, name: this.#deps.view.nameOf(peers.hostId) };
+  }
+
+  /** Describes the other hosts from their records, which is an estimate. Each host checks again before it stores a replica. */
+  #others(archives: Archives) {
     const { view, meshBlobs } = this.#deps;
+    const { peers } = meshBlobs;
+    const hostIds = peers.alive().filter((hostId) => hostId !== peers.hostId);
     const assigned = new Map(hostIds.map((hostId): [HostId, KeptArchive[]] => [hostId, []]));
-    for (const [digest, kept] of this.#index().budgeted)
-      for (const hostId of meshBlobs.peers.holdersOf(digest)) assigned.get(hostId)?.push(kept);
+    for (const [digest, kept] of archives)
+      for (const hostId of peers.holdersOf(digest)) assigned.get(hostId)?.push(kept);
     return [...assigned].flatMap(([hostId, held]) => {
       const usage = view.recordOf(hostId)?.blobs;
-      const diskFreeBytes = (usage?.diskFreeBytes ?? 0) + REPORTED_STEP_BYTES;
-      const reported = usage && { ...usage, diskFreeBytes, held, name: view.nameOf(hostId) };
-      const host = hostId === meshBlobs.peers.hostId ? here : reported;
-      const reason = host && whyOverBudget(this.#records, host, archive);
-      return reason ? { hostId, reason } : [];
+      if (usage?.diskBytes === undefined) return [];
+      const { diskBytes, backupBytes = 0 } = usage;
+      const diskFreeBytes = usage.diskFreeBytes + REPORTED_STEP_BYTES;
+      return [[hostId, { ...usage, diskBytes, diskFreeBytes, backupBytes, held, name: view.nameOf(hostId) }] as const];
     });
-  }
-
-  #pinnedHere(): KeptArchive[] {
-    const { localIndex } = this.#deps.meshBlobs;
-    return this.#index().budgeted.flatMap(([digest, archive]) => (localIndex.isPinned(digest) ? archive : []));
   }
 
   #index() {

@@ -5,13 +5,13 @@ import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StoredArchive } from '../../../protocol/schemas/data/backups/stored-data.ts';
-import { formatBytesRoundedDown } from '../../../protocol/units.ts';
+import { formatBytes, formatBytesRoundedDown } from '../../../protocol/units.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { type Archive, counted } from '../../foundation/lib/archive-file.ts';
 import type { SizedBlob } from '../../images/blobs/replication/replication.ts';
-import type { ArchiveSpace, ArchiveSpaceDeps } from './archive-space.ts';
+import type { ArchiveSpace, ArchiveSpaceDeps, RoomEstimate } from './archive-space.ts';
 import type { KeptArchive } from './core/kept-archives.ts';
 import { encrypt, KEY_BYTES, keyPurposeOf } from './encryption.ts';
 import { seedRecords } from './records.ts';
@@ -58,6 +58,30 @@ export class ArchiveStore {
    */
   checkRoom(owner: ArchiveOwner, storedBytes: number): Promise<HostId[]> {
     return this.#requireRoom(owner, this.#describe(owner, storedBytes));
+  }
+
+  /**
+   * Estimates whether the blobs of a whole backup fit, which this host will write.
+   *
+   * @param workingBytes the disk space that this host needs besides
+   * @throws ShoalError quota-exceeded, disk-full
+   */
+  async checkRoomForAll(owner: ArchiveOwner, storedBytes: number, workingBytes: number): Promise<void> {
+    this.#requireQuota(owner, storedBytes);
+    const writers = new Map([[this.#deps.meshBlobs.peers.hostId, workingBytes]]);
+    const room = (await this.estimateRoom())({ ...this.#describe(owner, storedBytes), writers });
+    if (room === undefined || storedBytes <= room.leftBytes) return;
+    throw new ShoalError('disk-full', msg('archives.needs', { size: formatBytes(storedBytes), reason: room.reason }));
+  }
+
+  /** See `ArchiveSpace`. */
+  estimateRoom(): Promise<RoomEstimate> {
+    return this.#space.estimateRoom();
+  }
+
+  /** See `ArchiveSpace`. */
+  budgetBytes(): Promise<number> {
+    return this.#space.budgetBytes();
   }
 
   /** Resolves once a second host has a blob that a record keeps. @throws ShoalError disk-full, not-replicated */
@@ -109,14 +133,17 @@ export class ArchiveStore {
     return { storedBytes, team, isOfStack: stack !== undefined, isBudgeted: account === 'budget' };
   }
 
-  async #requireRoom({ stack, account, freedBytes = 0 }: ArchiveOwner, archive: KeptArchive): Promise<HostId[]> {
-    if (account === 'quota' && stack !== undefined) {
-      // Seeds and backups have one quota, so a seed stands in for the record. The steward checks the real one.
-      const value = { stack, archive: { storedBytes: archive.storedBytes - freedBytes } };
-      const refusal = this.#deps.steward.refusalOf([{ key: seedRecords.key(stack, 'new'), value }]);
-      if (refusal !== undefined) throw new ShoalError(refusal.code, refusal.codedDetail);
-    }
+  async #requireRoom(owner: ArchiveOwner, archive: KeptArchive): Promise<HostId[]> {
+    this.#requireQuota(owner, archive.storedBytes);
     return this.#space.requireRoom(archive);
+  }
+
+  #requireQuota({ stack, account, freedBytes = 0 }: ArchiveOwner, storedBytes: number): void {
+    if (account !== 'quota' || stack === undefined) return;
+    // Seeds and backups have one quota, so a seed stands in for the record. The steward checks the real one.
+    const value = { stack, archive: { storedBytes: storedBytes - freedBytes } };
+    const refusal = this.#deps.steward.refusalOf([{ key: seedRecords.key(stack, 'new'), value }]);
+    if (refusal !== undefined) throw new ShoalError(refusal.code, refusal.codedDetail);
   }
 }
 

@@ -76,6 +76,7 @@ async function measure(deps: DisksModuleDeps): Promise<HostDisks> {
     images: imageFacts,
     hasOwnBuildCache,
     blobGarbageBytes,
+    backupBytes: view.recordOf(hostId)?.blobs?.backupBytes ?? 0,
   });
   return { disks: scan.fileSystems.map((each) => addUp(each, items)), unmeasured: [...scan.unmeasured] };
 }

@@ -172,8 +172,8 @@ export const zhResources: Readonly<Record<string, Readonly<Record<string, string
     'Default backups are turned on, with the default disk budget.': '默认备份将开启，并使用默认磁盘预算。',
     Enabled: '启用',
     'Disk budget (%)': '磁盘预算（%）',
-    "The part of each host's image store (SHOAL_IMAGES_QUOTA) that default backups may use.":
-      '默认备份可占用每台主机镜像存储（SHOAL_IMAGES_QUOTA）的比例。',
+    "The part of each host's disk that default backups may use, as long as enough stays free.":
+      '在保留足够可用空间的前提下，默认备份可占用每台主机磁盘的比例。',
   },
   'image-cleanup': {
     'image clean-up': '镜像清理',

@@ -199,9 +199,9 @@ export const HostBlobs = Type.Object({
   port: Type.Integer({ minimum: 1, maximum: 65_535 }),
   usedBytes: BlobUsage.properties.usedBytes,
   pinnedBytes: BlobUsage.properties.pinnedBytes,
-  /** The part of `pinnedBytes` that default backups use. */
-  budgetedBytes: Type.Optional(Bytes),
+  backupBytes: BlobUsage.properties.backupBytes,
   quotaBytes: BlobUsage.properties.quotaBytes,
+  diskBytes: Type.Optional(Bytes),
   diskFreeBytes: BlobUsage.properties.diskFreeBytes,
   /** Present during a drain: the pinned bytes that have not yet been replicated to other hosts. */
   leftBytes: Type.Optional(Bytes),

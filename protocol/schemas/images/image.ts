@@ -273,6 +273,9 @@ export const BlobUsage = Type.Object(
     usedBytes: Bytes,
     /** The size of the replicas that the host keeps for the mesh. They are never evicted. */
     pinnedBytes: Bytes,
+    backupBytes: Type.Optional(
+      Type.Integer({ ...Bytes, description: 'The backup data on the host. It does not count toward the quota.' }),
+    ),
     quotaBytes: Bytes,
     diskFreeBytes: Bytes,
   },

@@ -16,6 +16,7 @@ const DiskPart = Type.Object({
     'standbys',
     'old-copies',
     'temporary-copies',
+    'backups',
     'other-volumes',
     'folder',
     'other',

@@ -86,9 +86,9 @@ describe('viewing images', () => {
   });
 
   test('df shows the disk usage of each host', async () => {
-    const usage = { hostId: HOST, hostName: 'h1', usedBytes: 512 * MiB, pinnedBytes: 2 * MiB };
+    const usage = { hostId: HOST, hostName: 'h1', usedBytes: 512 * MiB, pinnedBytes: 2 * MiB, backupBytes: 7 * MiB };
     api.json('GET /v1/image-storage', { hosts: [{ ...usage, quotaBytes: 1024 * MiB, diskFreeBytes: 3 * MiB }] });
-    expect((await shoal(api.url, ['image', 'df'])).stdout).toMatch(/h1 +512M +2M +1G +50% +3M/);
+    expect((await shoal(api.url, ['image', 'df'])).stdout).toMatch(/h1 +512M +2M +1G +50% +7M +3M/);
   });
 });
 

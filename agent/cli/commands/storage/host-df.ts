@@ -17,6 +17,7 @@ const LABELS: Readonly<Record<DiskPart['kind'], string>> = {
   standbys: 'standbys',
   'old-copies': 'old copies of volumes',
   'temporary-copies': 'temporary copies of volumes',
+  backups: 'backups',
   'other-volumes': 'other Docker volumes',
   folder: 'data directory',
   other: 'other',

@@ -38,7 +38,7 @@ export function createPlacesModule(deps: PlacesDeps): { services: PlacesServices
   const get = (name: string): Place => (name === IN_MESH ? mesh : new ResticPlace(deps, repositoriesOf(name), indexes));
   const places: Places = {
     get,
-    checkRoom: (owner, sizeBytes) => checkMeshRoom(deps, owner, sizeBytes),
+    checkRoom: (owner, next) => checkMeshRoom(deps, owner, next),
     holdersOf(record) {
       const hostIds = new Set(blobsOfBackup(records, record).flatMap(({ digest }) => peers.holdersOf(digest)));
       return [...hostIds].map((hostId) => peers.nameOf(hostId)).sort();

@@ -2,6 +2,7 @@ import type { BackupFile, BackupRecord, MeshBackupRecord } from '../../../../pro
 import type { DataRef, StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { DataHost } from '../../../storage/volumes/data-host.ts';
 import type { FrozenVolume, VolumeRef } from '../../../storage/volumes/point-in-time.ts';
+import type { NextBackup } from './core/predict-size.ts';
 
 type Bytes = AsyncIterable<Uint8Array>;
 
@@ -63,8 +64,8 @@ export interface Places {
   get(name: string): Place;
   /** Returns the names of the hosts that are assigned to keep a backup in the mesh. */
   holdersOf(record: BackupRecord | MeshBackupRecord): string[];
-  /** Estimates whether volumes of this size fit in the mesh, before apps are paused. @throws ShoalError disk-full, quota-exceeded */
-  checkRoom(owner: PutOwner, sizeBytes: number): Promise<void>;
+  /** Estimates whether the next backup of volumes fits in the mesh, before apps are paused. @throws ShoalError disk-full, quota-exceeded */
+  checkRoom(owner: PutOwner, next: NextBackup): Promise<void>;
   /** Calls `use` for each place that has the data, the mesh first, until it succeeds. @throws the errors of all places */
   firstOf<T>(data: Pick<StoredData, 'refs'>, use: (place: Place, ref: DataRef) => Promise<T>): Promise<T>;
 }

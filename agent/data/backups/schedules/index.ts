@@ -30,8 +30,8 @@ import type { SchedulesApi } from './api.ts';
 import { nextBackupMs } from './core/due.ts';
 import { scheduleOf, setSchedule } from './core/schedules.ts';
 import type { SchedulesDeps } from './deps.ts';
-import { firstVolumeNotes, planNotes, removalNotes, risksOf } from './notices.ts';
-import { findOverdueBackups } from './problems.ts';
+import { firstVolumeNotes, planNotes, removalNotes, risksOf, roomNotes } from './notices.ts';
+import { findScheduleProblems } from './problems.ts';
 import {
   meshScheduleRecord,
   meshStateRecord,
@@ -88,7 +88,7 @@ function describeSchedule(deps: SchedulesDeps, stack: string | undefined): Backu
     ...(drillMs < Infinity && { nextDrillAt: timestamp({ nowMs: drillMs }) }),
     drills: stack ? drillResultsOf(records, stack) : [],
     leftOut: stacks.flatMap((each) => leftOutOf(records, each, hostPaths, hostsOf)),
-    notices: risksOf(deps, stack).map((risk) => toDetail(risk, 1_024)),
+    notices: [...risksOf(deps, stack), ...roomNotes(deps, stack)].map((risk) => toDetail(risk, 1_024)),
   };
 }
 
@@ -108,9 +108,9 @@ export function createSchedulesModule(base: Omit<SchedulesDeps, 'records'>) {
     of: (stack) => describeSchedule(deps, stack),
   };
   const adds: Implementations<typeof schedulesModule.adds> = {
-    problemCheck: findOverdueBackups,
+    problemCheck: findScheduleProblems,
     stackBackups: {
-      take: backUpForRelease,
+      take: (...args) => backUpForRelease(deps, ...args),
       takenBy: (operationIds) =>
         operationIds
           .map((id) => readOperation(records, id))

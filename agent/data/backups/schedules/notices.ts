@@ -6,10 +6,12 @@ import type { ChangeSet } from '../../../stacks/deploys/core/change-set.ts';
 import { allowedHostsOf } from '../../../storage/archives/core/allowed-hosts.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
 import { isOffSite } from '../core/places.ts';
-import { writesVolumes } from './core/due.ts';
+import { stateOf, writesVolumes } from './core/due.ts';
 import { goesWithStack, listedBackupsOf, REMOVED_KEPT_DAYS, temporarySinceOf } from './core/retention.ts';
 import { scheduleOf } from './core/schedules.ts';
 import type { SchedulesDeps } from './deps.ts';
+
+const DAY_MS = 86_400_000;
 
 /** Says what the backups of a stack or of the mesh do not protect against. */
 export function risksOf(deps: SchedulesDeps, stack: string | undefined): Message[] {
@@ -18,6 +20,21 @@ export function risksOf(deps: SchedulesDeps, stack: string | undefined): Message
   const hasTarget = [own, ofMesh].some(({ isEnabled, places }) => isEnabled && places.some(isOffSite));
   const hosts = stack === undefined ? fullMembersOf(deps.records) : allowedHostsOf(deps.records, stack);
   return own.isEnabled && !hasTarget && hosts.length < 2 ? [msg('schedules.one-host')] : [];
+}
+
+/** Says how many default backups a stack keeps, including those that are about to be taken. */
+export function keptFewerMessage(view: CatalogView, stack: string, coming = 0): Message {
+  const kept = listedBackupsOf(view, stack).filter(({ isDefault, cause }) => isDefault && cause !== 'base');
+  return msg('schedules.kept-fewer', { stack, count: kept.length + coming });
+}
+
+/** Says how many backups a stack keeps, if it has given up one for lack of room that it would still have. */
+export function roomNotes({ records, clock }: SchedulesDeps, stack: string | undefined): Message[] {
+  const { madeRoomAt } = stateOf(records, stack);
+  const { isEnabled, isDefault, keep } = scheduleOf(records, stack);
+  if (stack === undefined || madeRoomAt === undefined || !isEnabled || !isDefault) return [];
+  const isRecent = clock.nowMs() - Date.parse(madeRoomAt) < Math.max(keep.daily, keep.last) * DAY_MS;
+  return isRecent ? [keptFewerMessage(records, stack)] : [];
 }
 
 /** Announces the default backups of a stack that gets its first volume. */

@@ -18,10 +18,19 @@ export function downHostOf({ records, view }: Pick<CheckedState, 'records' | 'vi
   );
 }
 
-/** Finds the schedules whose due backup is missing. Their controller records that, so an idle mesh need not repeat this check. */
-export function* findOverdueBackups({ records, view }: CheckedState): Generator<Finding> {
+/** Finds the schedules whose due backup is missing, or whose next one may not fit. Their controller records that, so an idle mesh need not repeat this check. */
+export function* findScheduleProblems({ records, view }: CheckedState): Generator<Finding> {
   for (const stack of [undefined, ...records.list(stateRecords.prefix()).map(({ key }) => stackIn(key))]) {
-    const { failure } = stateOf(records, stack);
+    const { failure, lowRoom } = stateOf(records, stack);
+    // Once the backup has failed, that problem says why.
+    if (stack !== undefined && lowRoom !== undefined && failure === undefined)
+      yield {
+        kind: 'backup.low-space',
+        stack,
+        message: msg('schedules.low-space', { stack }),
+        evidence: fromDetail(lowRoom),
+        advice: msg('schedules.fix-low-space'),
+      };
     if (failure === undefined) continue;
     yield {
       kind: 'backup.overdue',

@@ -9,8 +9,9 @@ import type { StackBackups } from '../../../stacks/deploys/extension-points.ts';
 import type { StackStep } from '../../../stacks/deploys/stack-step.ts';
 import { planStackBackup, replacementOf } from '../core/plan-backup.ts';
 import { stateOf, withFailure, writesVolumes } from './core/due.ts';
-import { backupToGiveUp } from './core/retention.ts';
 import { scheduleOf } from './core/schedules.ts';
+import type { SchedulesDeps } from './deps.ts';
+import { makeRoom } from './make-room.ts';
 import { stateKeyOf } from './records.ts';
 
 /** How long a deploy waits for a default backup, and how long if a volume is busy. */
@@ -18,7 +19,10 @@ const DEFAULT_WAIT_MS = 10 * 60_000;
 const BUSY_WAIT_MS = 10_000;
 
 /** Backs up a stack before a release command. A failure is noted and becomes a problem. @throws ShoalError if the backup is required */
-export const backUpForRelease: StackBackups['take'] = async (step, { existingVolumes }, need) => {
+export async function backUpForRelease(
+  deps: SchedulesDeps,
+  ...[step, { existingVolumes }, need]: Parameters<StackBackups['take']>
+): Promise<void> {
   const { stack, scope } = step;
   const { records, clock } = step.deps;
   const hadData = stackDataOf(records, stack).volumes.some(
@@ -28,10 +32,13 @@ export const backUpForRelease: StackBackups['take'] = async (step, { existingVol
   );
   if (!hadData || (need === 'default' && !scheduleOf(records, stack).isEnabled)) return;
   let failure = await failureOf(take(step, need, 'backup'));
-  for (let tries = 1; failure !== undefined; tries++) {
-    const backup = backupToGiveUp(records, stack, failure.codedMessage);
-    if (!backup || (await failureOf(step.send(`delete ${tries}`, { kind: 'backup.delete', stack, backup })))) break;
-    failure = await failureOf(take(step, need, `backup ${tries}`));
+  const remove = async (backup: string) =>
+    !(await failureOf(step.send(`delete ${backup}`, { kind: 'backup.delete', stack, backup })));
+  // The second attempt can be the first that measures how much room the backup needs.
+  for (const key of ['backup 1', 'backup 2']) {
+    if (failure?.code !== 'disk-full' || need !== 'default' || !(await makeRoom(deps, stack, remove, step.signal)))
+      break;
+    failure = await failureOf(take(step, need, key));
   }
   if (failure === undefined) return;
   step.signal.throwIfAborted();
@@ -44,7 +51,7 @@ export const backUpForRelease: StackBackups['take'] = async (step, { existingVol
   await scope.write(() => [
     { key: stateKeyOf(stack), value: withFailure(stateOf(records, stack), note, clock.nowMs()) },
   ]);
-};
+}
 
 async function take(step: StackStep, need: 'required' | 'default', key: string): Promise<void> {
   const { stack, scope } = step;

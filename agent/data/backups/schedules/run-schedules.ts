@@ -1,10 +1,11 @@
 import { isTemporary, ShoalError } from '../../../../protocol/errors.ts';
-import { backupIdOf } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { msg, optionalMessage } from '../../../../protocol/messages/message.ts';
+import { msg, optionalMessage, toDetail } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { defaultBackups } from '../../../../protocol/schemas/data/backups/default-backups.ts';
 import type { ScheduleState } from '../../../../protocol/schemas/data/backups/schedule.ts';
+import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import { formatBytes } from '../../../../protocol/units.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { resourceRecords } from '../../../foundation/catalog/core/resource-records.ts';
 import { timestamp, type Write } from '../../../foundation/catalog/core/verdict.ts';
@@ -17,14 +18,16 @@ import { backupRecords, meshBackupRecords } from '../../../storage/archives/reco
 import { copyRecords } from '../../../storage/volumes/records.ts';
 import { isStackStopped } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
-import { backupOperation } from '../core/operations.ts';
+import { backupOperation, runningBackups } from '../core/operations.ts';
 import { targetRecords } from '../places/records.ts';
 import { targetStateRecords } from '../records.ts';
 import { retryAfterOutage } from '../targets/core/outages.ts';
 import { followFailure, nextBackupMs, stateOf, withFailure } from './core/due.ts';
-import { backupToGiveUp, deletionTimesOf, lifetimeWrites } from './core/retention.ts';
+import { findLowRoom } from './core/plan-room.ts';
+import { deletionTimesOf, lifetimeWrites } from './core/retention.ts';
 import { scheduleOf } from './core/schedules.ts';
 import type { SchedulesDeps } from './deps.ts';
+import { makeRoom, roomNeedOf } from './make-room.ts';
 import { downHostOf } from './problems.ts';
 import {
   meshScheduleRecord,
@@ -43,6 +46,8 @@ const MESH = '';
 const BUSY_RETRY_MS = 15_000;
 /** A backup that has not been able to start for this long is overdue. */
 const LATE_MS = 30 * 60_000;
+/** Nothing reports that disk space has been freed. */
+const LOW_ROOM_CHECK_MS = 10 * 60_000;
 
 /** Starts the backups of each stack and of the mesh when they are due, and deletes those that are no longer kept. */
 export function runSchedules(deps: SchedulesDeps): void {
@@ -98,7 +103,7 @@ class ScheduleRun {
       followFailure(records, stack, () => downHostOf(this.#deps, stack).hostId !== undefined, clock.nowMs()),
     );
     await this.#write(() => retryAfterOutage(records, stack));
-    const nextMs = Math.min(await this.#startDue(), await this.#deleteExpired());
+    const nextMs = Math.min(await this.#startDue(), await this.#deleteExpired(), await this.#warnOfLowRoom());
     if (nextMs < Infinity) return { requeueAfterMs: Math.max(0, nextMs - clock.nowMs()) };
   }
 
@@ -110,10 +115,8 @@ class ScheduleRun {
     const { state: result, problem } = readOperation(records, operationId) ?? {};
     if (result === 'running') return;
     const reason = optionalMessage(problem) ?? msg('apps.cancelled');
-    const oldest = stack && backupToGiveUp(records, stack, reason, backupIdOf(operationId));
-    const hasRoom = oldest && (await this.#delete(oldest));
-    // A partial backup would use up the room before the next attempt.
-    if (hasRoom) await this.#delete(backupIdOf(operationId));
+    // The attempt may have measured that it needs more room than predicted.
+    const hasRoom = result === 'failed' && (await this.#makeRoom());
     await this.#update(({ operationId: _, ...state }) => {
       const { failure: _failure, retryAt: _retry, ...recovered } = state;
       if (result === 'succeeded') return recovered;
@@ -134,6 +137,11 @@ class ScheduleRun {
     try {
       const { operationId: id } = stateOf(records, stack);
       if (id !== undefined) throw new ShoalError('in-progress', msg('schedules.still-running', { id }));
+      if (await this.#makeRoom()) {
+        // The hosts need a moment to free the space.
+        await this.#update((state) => ({ ...state, startedAt, retryAt: timestamp({ nowMs: nowMs + BUSY_RETRY_MS }) }));
+        return nowMs + BUSY_RETRY_MS;
+      }
       const command = { kind: 'backup.create', cause: 'schedule', places, isDefault, ...(only && { only }) } as const;
       // With this key, a new steward finds the backup that the previous one has started.
       const { operationId } = await this.#send(command, `backup ${stack ?? MESH} ${dueMs}`);
@@ -145,6 +153,34 @@ class ScheduleRun {
         await this.#update((state) => withFailure({ ...state, startedAt }, error.codedMessage, nowMs));
     }
     return nowMs + BUSY_RETRY_MS;
+  }
+
+  /** Returns whether it has deleted anything. */
+  async #makeRoom(): Promise<boolean> {
+    const stack = this.#stack;
+    if (stack === undefined || !scheduleOf(this.#deps.records, stack).isDefault) return false;
+    return makeRoom(this.#deps, stack, (id) => this.#delete(id), this.#signal);
+  }
+
+  /** Records whether the next backup is close to not fitting. Returns when to look again. */
+  async #warnOfLowRoom(): Promise<number> {
+    const { records, clock } = this.#deps;
+    const stack = this.#stack;
+    if (stack === undefined) return Infinity;
+    const isWarned = stateOf(records, stack).lowRoom !== undefined;
+    const recheckMs = clock.nowMs() + LOW_ROOM_CHECK_MS;
+    // A running backup takes space that it will give back.
+    if (runningBackups(records).some((each) => each.stack === stack)) return isWarned ? recheckMs : Infinity;
+    const { isEnabled, isDefault, places } = scheduleOf(records, stack);
+    const need = isEnabled && places.includes(IN_MESH) ? await roomNeedOf(this.#deps, stack, isDefault) : undefined;
+    const room = need && findLowRoom(records, need, isWarned);
+    if (room === undefined) {
+      if (isWarned) await this.#update(({ lowRoom: _, ...state }) => state);
+      return Infinity;
+    }
+    const sizes = msg('schedules.room-left', { left: formatBytes(room.leftBytes), host: room.host });
+    if (!isWarned) await this.#update((state) => ({ ...state, lowRoom: toDetail(sizes, 512) }));
+    return recheckMs;
   }
 
   /**

@@ -59,7 +59,13 @@ export const copyVolumesTask = defineHostTask('backups.copy-volumes', {
 
 /** It fails if the mesh has no room for volumes, so that no app is paused in vain. */
 export const checkRoomTask = defineHostTask('backups.check-room', {
-  input: Type.Object({ stack: Name, isDefault: Type.Boolean(), freedBytes: Bytes, sizeBytes: Bytes }),
+  input: Type.Object({
+    stack: Name,
+    isDefault: Type.Boolean(),
+    freedBytes: Bytes,
+    isManual: Type.Boolean(),
+    volumes: Type.Array(Type.Object({ stack: Name, name: VolumeName, sizeBytes: Bytes })),
+  }),
   result: NoFields,
 });
 
@@ -104,7 +110,9 @@ export function serveCopyTasks(deps: BackupsDeps): void {
     );
   });
 
-  hostTasks.serve(checkRoomTask, ({ sizeBytes, ...owner }) => deps.places.checkRoom(owner, sizeBytes).then(() => ({})));
+  hostTasks.serve(checkRoomTask, ({ volumes, isManual, ...owner }) =>
+    deps.places.checkRoom(owner, { volumes, isManual }).then(() => ({})),
+  );
 
   hostTasks.serve(copyPathTask, ({ backupId, places, path }, { signal, progress }) =>
     inEachPlace(deps, { places, signal }, (place) =>

@@ -28,6 +28,7 @@ import {
   type StackBackupPlan,
   type VolumeSet,
 } from '../core/plan-backup.ts';
+import { sizedVolumeOf } from '../places/core/predict-size.ts';
 import { tablesToRecord } from '../restore/table/list-tables.ts';
 import { scheduleOf } from '../schedules/core/schedules.ts';
 import { type BackupRun, recordFieldsOf } from './backup-run.ts';
@@ -204,7 +205,13 @@ export class StackCopier {
     const { stack } = step.record;
     if (stack === undefined || places.some(isOffSite)) return;
     for (const [hostId, own] of Map.groupBy(volumes, ({ copy }) => copy.hostId)) {
-      const input = { stack, isDefault, freedBytes, sizeBytes: sumOf(own, ({ copy }) => copy.sizeBytes ?? 0) };
+      const input = {
+        stack,
+        isDefault,
+        freedBytes,
+        isManual: this.#run.cause === 'manual',
+        volumes: own.map(sizedVolumeOf),
+      };
       const error = await failureOf(
         step.onHost(deps.dataHosts.performerOf(hostId), checkRoomTask, input, { key: hostId, onProgress() {} }),
       );

@@ -5,7 +5,7 @@ import { defaultBackups } from '../../../../protocol/schemas/data/backups/defaul
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { WalPiece } from '../../../../protocol/schemas/data/backups/wal.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
-import { readSetting, resourceRecords } from '../../../foundation/catalog/core/resource-records.ts';
+import { resourceRecords } from '../../../foundation/catalog/core/resource-records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
 import { outsidePauseRecord } from '../../../foundation/hosts/records.ts';
@@ -171,12 +171,7 @@ export function maintainArchives(deps: WalDeps): void {
     ).at(-1);
     // A new base outlasts the receiver only if the stored chain reaches it.
     if (last?.bases.some(({ readyMs }) => readyMs > last.end.completeMs)) await flushLog(deps, id, signal);
-    const { quotaBytes } = await deps.blobs.usage();
-    const isOverShare = isOverLogShare(
-      records,
-      id,
-      (LOG_SHARE * quotaBytes * readSetting(records, defaultBackups).budgetPercent) / 100,
-    );
+    const isOverShare = isOverLogShare(records, id, LOG_SHARE * (await deps.archiveStore.budgetBytes()));
     const planIf = (isRetentionUnsure: boolean) =>
       planLogRetention(records, id, {
         nowMs: clock.nowMs(),

@@ -22,6 +22,7 @@ export interface UploadedFile {
   readonly sizeBytes: number;
   /** The concatenated SHA-256 hashes of the pieces. */
   readonly pieces: Buffer;
+  readonly isBackup?: boolean;
 }
 
 /** How many digest mismatches to remember. The oldest is forgotten first. */
@@ -104,12 +105,15 @@ export class BlobManager {
     this.#lastUse.used(blob);
   }
 
+  /** Evicting backup data would free nothing of the quota, so it is left out. */
   evictables(): readonly Evictable[] {
-    return [...this.index].map((blob) => {
-      const { digest, sizeBytes: bytes, isComplete, isPinned, usedAtMs } = blob;
-      const isBeingRead = blob.progress.isBeingRead || blob.completing !== undefined || this.lock.isBusy(digest);
-      return { digest, bytes, isComplete, isPinned, isBeingRead, usedAtMs };
-    });
+    return [...this.index]
+      .filter(({ isBackup }) => !isBackup)
+      .map((blob) => {
+        const { digest, sizeBytes: bytes, isComplete, isPinned, usedAtMs } = blob;
+        const isBeingRead = blob.progress.isBeingRead || blob.completing !== undefined || this.lock.isBusy(digest);
+        return { digest, bytes, isComplete, isPinned, isBeingRead, usedAtMs };
+      });
   }
 
   /** Returns the error for a blob that is not in the index. */
@@ -118,11 +122,12 @@ export class BlobManager {
   }
 
   /** Returns the blob, creating it as an empty partial blob if it does not exist. */
-  getOrCreate(digest: Digest, sizeBytes: number): Promise<DiskBlob> {
+  getOrCreate(digest: Digest, sizeBytes: number, isBackup: boolean): Promise<DiskBlob> {
     return this.lock.run(digest, async () => {
       const known = this.index.get(digest);
       if (known !== undefined) return known;
       const blob = DiskBlob.missing(digest, sizeBytes, this.#clock.nowMs());
+      blob.isBackup = isBackup;
       blob.partial = await writing(() => PartialFile.create(digest, this.#layout, blob.progress, blob));
       this.index.add(blob);
       this.#mismatches.delete(digest);
@@ -149,7 +154,7 @@ export class BlobManager {
   }
 
   /** Turns a verified, synced file into a blob, unless the blob is already complete. Waiting readers continue with the new file. */
-  store(digest: Digest, { path, sizeBytes, pieces }: UploadedFile): Promise<DiskBlob> {
+  store(digest: Digest, { path, sizeBytes, pieces, isBackup = false }: UploadedFile): Promise<DiskBlob> {
     return this.lock.run(digest, async () => {
       const known = this.index.get(digest);
       if (known?.isComplete) {
@@ -158,6 +163,7 @@ export class BlobManager {
       }
       const isSame = known?.sizeBytes === sizeBytes;
       const blob = isSame ? known : DiskBlob.missing(digest, sizeBytes, this.#clock.nowMs());
+      blob.isBackup ||= isBackup;
       await writing(() => this.#files.commit(digest, { ...blob.metadata, pieces }, path));
       if (!isSame) await this.#drop(known, new ShoalError('conflict', msg('registry.blob-size-wrong')));
       blob.setPieceHashes(pieces);
@@ -173,10 +179,24 @@ export class BlobManager {
       const blob = this.index.get(digest);
       if (blob === undefined || blob.isPinned === isPinned) return;
       const { partial, metadata } = blob;
+      const isBackup = blob.isBackup && isPinned;
       await writing(() =>
-        partial === undefined ? this.#files.writeMetadata(digest, { ...metadata, isPinned }) : partial.pin(isPinned),
+        partial === undefined
+          ? this.#files.writeMetadata(digest, { ...metadata, isPinned, isBackup })
+          : partial.pin(isPinned),
       );
-      this.index.pin(blob, isPinned);
+      blob.isPinned = isPinned;
+      blob.isBackup = isBackup;
+      this.#lastUse.rewritten(blob);
+    });
+  }
+
+  markAsBackup(blob: DiskBlob): Promise<void> {
+    return this.lock.run(blob.digest, async () => {
+      if (blob.isBackup || this.index.get(blob.digest) !== blob) return;
+      blob.isBackup = true;
+      if (!blob.isComplete) return;
+      await writing(() => this.#files.writeMetadata(blob.digest, blob.metadata));
       this.#lastUse.rewritten(blob);
     });
   }

@@ -8,7 +8,16 @@ import type { Clock } from '../../../foundation/lib/clock.ts';
 import { chooseEvictions, type Evictable, quotaShortage, type Shortage, willBeFree } from '../core/eviction.ts';
 import { PieceSet, pieceCountOf, pieceRange } from '../core/pieces.ts';
 import { BlobProgress } from './blob-progress.ts';
-import type { BlobPieces, BlobStore, BlobStoreEvent, PutPiece, StoredBlob, StoreUsage, Upload } from './blob-store.ts';
+import type {
+  BlobKind,
+  BlobPieces,
+  BlobStore,
+  BlobStoreEvent,
+  PutPiece,
+  StoredBlob,
+  StoreUsage,
+  Upload,
+} from './blob-store.ts';
 import { checkedDigest, hasDigest, hashLike } from './digests.ts';
 
 const CHUNK_BYTES = 512 * 1024;
@@ -24,6 +33,7 @@ interface FakeBlob {
   readonly addedAtMs: number;
   usedAtMs: number;
   isPinned: boolean;
+  isBackup: boolean;
 }
 
 interface FakeUpload {
@@ -31,11 +41,14 @@ interface FakeUpload {
   bytes: Uint8Array;
   progressAtMs: number;
   isBusy: boolean;
+  readonly isBackup: boolean;
 }
 
-/** An in-memory `BlobStore` for tests and simulations. It behaves like a `DiskStore` on a disk as large as its quota. */
+/** An in-memory `BlobStore` for tests and simulations. It behaves like a `DiskStore` on a disk that never fills up. */
 export class FakeBlobStore implements BlobStore {
   readonly #clock: Clock;
+  /** The size that it reports for its disk, and what else uses that. Without it, the disk has eight times the quota. For tests. */
+  disk: { readonly sizeBytes: number; readonly otherBytes?: number } | undefined;
   #quotaBytes: number;
   readonly #blobs = new Map<Digest, FakeBlob>();
   readonly #uploads = new Map<string, FakeUpload>();
@@ -57,11 +70,17 @@ export class FakeBlobStore implements BlobStore {
   }
 
   async usage(): Promise<StoreUsage> {
-    const pinned = [...this.#blobs.values()].filter((blob) => blob.isPinned);
+    const pinned = [...this.#blobs.values()].filter((blob) => blob.isPinned && !blob.isBackup);
     const pinnedBytes = pinned.reduce((sum, blob) => sum + blob.bytes.length, 0);
     const usedBytes = this.#usedBytes();
     const quotaBytes = this.#quotaBytes;
-    return { blobs: this.#blobs.size, usedBytes, pinnedBytes, quotaBytes, diskFreeBytes: 8 * quotaBytes - usedBytes };
+    const backupBytes = [...this.#blobs.values()].reduce(
+      (sum, blob) => sum + (blob.isBackup ? blob.bytes.length : 0),
+      0,
+    );
+    const { sizeBytes: diskBytes, otherBytes = 0 } = this.disk ?? { sizeBytes: 8 * quotaBytes };
+    const diskFreeBytes = Math.max(0, diskBytes - otherBytes - usedBytes - backupBytes);
+    return { blobs: this.#blobs.size, usedBytes, pinnedBytes, backupBytes, quotaBytes, diskBytes, diskFreeBytes };
   }
 
   /** Changes the quota. For tests. */
@@ -84,14 +103,14 @@ export class FakeBlobStore implements BlobStore {
     return digest;
   }
 
-  async open(digest: Digest, sizeBytes: number): Promise<BlobPieces> {
+  async open(digest: Digest, sizeBytes: number, { isBackup = false }: BlobKind = {}): Promise<BlobPieces> {
     checkedDigest(digest);
     if (!Number.isSafeInteger(sizeBytes) || sizeBytes < 0)
       throw new ShoalError('invalid-request', msg('registry.invalid-blob-size'));
     if (sizeBytes > limits.blobBytes)
       throw new ShoalError('too-large', msg('registry.blob-too-large', { maxBytes: limits.blobBytes }));
     if (!this.#blobs.has(digest)) {
-      this.#ensureSpace(sizeBytes);
+      if (!isBackup) this.#ensureSpace(sizeBytes);
       this.#make(digest, sizeBytes);
     }
     const { progress, sha256 } = this.#get(digest);
@@ -100,6 +119,7 @@ export class FakeBlobStore implements BlobStore {
         'conflict',
         msg('registry.blob-size-conflict', { knownBytes: progress.sizeBytes, sizeBytes }),
       );
+    this.#get(digest).isBackup ||= isBackup;
     progress.clearFailure();
     this.touch([digest]);
     return { sizeBytes, isComplete: progress.isComplete, have: progress.have.bits.slice(), sha256: [...sha256] };
@@ -169,7 +189,9 @@ export class FakeBlobStore implements BlobStore {
   async pin(digests: readonly Digest[], isPinned: boolean): Promise<void> {
     for (const digest of digests) {
       const blob = this.#blobs.get(digest);
-      if (blob !== undefined) blob.isPinned = isPinned;
+      if (blob === undefined || blob.isPinned === isPinned) continue;
+      blob.isPinned = isPinned;
+      blob.isBackup &&= isPinned;
     }
     if (!isPinned) this.#free(quotaShortage(this.#usedBytes(), 0, this.#quotaBytes));
   }
@@ -200,12 +222,12 @@ export class FakeBlobStore implements BlobStore {
     bytes[position] = (bytes[position] ?? 0) ^ 1;
   }
 
-  async beginUpload(): Promise<Upload> {
+  async beginUpload({ isBackup = false }: BlobKind = {}): Promise<Upload> {
     this.#endUploads(UPLOAD_IDLE_MS);
     if (this.#uploads.size >= UPLOADS_MAX)
       throw new ShoalError('rate-limited', msg('registry.too-many-uploads', { count: UPLOADS_MAX }));
     const id = `00000000-0000-4000-8000-${String(++this.#uploadsBegun).padStart(12, '0')}`;
-    this.#uploads.set(id, { id, bytes: new Uint8Array(), progressAtMs: this.#clock.nowMs(), isBusy: false });
+    this.#uploads.set(id, { id, bytes: new Uint8Array(), progressAtMs: this.#clock.nowMs(), isBusy: false, isBackup });
     return { id, offsetBytes: 0 };
   }
 
@@ -228,7 +250,7 @@ export class FakeBlobStore implements BlobStore {
         if (upload.bytes.length + chunk.length > limits.blobBytes)
           throw new ShoalError('too-large', msg('registry.blob-too-large', { maxBytes: limits.blobBytes }));
         upload.progressAtMs = this.#clock.nowMs();
-        this.#ensureSpace(chunk.length);
+        if (!upload.isBackup) this.#ensureSpace(chunk.length);
         upload.bytes = joined(upload.bytes, chunk);
       }
     } finally {
@@ -239,13 +261,14 @@ export class FakeBlobStore implements BlobStore {
 
   async finishUpload(id: string, digest: Digest): Promise<StoredBlob> {
     checkedDigest(digest);
-    const { bytes } = this.#uploadIfFree(id);
+    const { bytes, isBackup } = this.#uploadIfFree(id);
     this.#uploads.delete(id);
     if (!hasDigest(bytes, digest)) {
       throw new ShoalError('invalid-request', msg('registry.upload-digest-mismatch', { digest }));
     }
     if (this.#blobs.get(digest)?.progress.isComplete) this.touch([digest]);
     else this.#store(digest, bytes);
+    this.#get(digest).isBackup ||= isBackup;
     return storedOf(this.#get(digest));
   }
 
@@ -265,7 +288,16 @@ export class FakeBlobStore implements BlobStore {
     const nowMs = this.#clock.nowMs();
     const bytes = new Uint8Array(sizeBytes);
     const sha256 = Array.from({ length: count }, () => '');
-    const blob = { digest, bytes, sha256, progress, addedAtMs: nowMs, usedAtMs: nowMs, isPinned: false };
+    const blob = {
+      digest,
+      bytes,
+      sha256,
+      progress,
+      addedAtMs: nowMs,
+      usedAtMs: nowMs,
+      isPinned: false,
+      isBackup: false,
+    };
     this.#blobs.set(digest, blob);
     return blob;
   }
@@ -301,8 +333,8 @@ export class FakeBlobStore implements BlobStore {
 
   #usedBytes(): number {
     let bytes = 0;
-    for (const blob of this.#blobs.values()) bytes += blob.progress.sizeBytes;
-    for (const upload of this.#uploads.values()) bytes += upload.bytes.length;
+    for (const blob of this.#blobs.values()) if (!blob.isBackup) bytes += blob.progress.sizeBytes;
+    for (const upload of this.#uploads.values()) if (!upload.isBackup) bytes += upload.bytes.length;
     return bytes;
   }
 
@@ -328,10 +360,12 @@ export class FakeBlobStore implements BlobStore {
   }
 
   #evictables(): readonly Evictable[] {
-    return [...this.#blobs.values()].map(({ digest, progress, isPinned, usedAtMs }) => {
-      const { sizeBytes: bytes, isComplete, isBeingRead } = progress;
-      return { digest, bytes, isComplete, isPinned, isBeingRead, usedAtMs };
-    });
+    return [...this.#blobs.values()]
+      .filter(({ isBackup }) => !isBackup)
+      .map(({ digest, progress, isPinned, usedAtMs }) => {
+        const { sizeBytes: bytes, isComplete, isBeingRead } = progress;
+        return { digest, bytes, isComplete, isPinned, isBeingRead, usedAtMs };
+      });
   }
 
   #uploadIfFree(id: string): FakeUpload {

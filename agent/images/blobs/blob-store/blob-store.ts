@@ -30,11 +30,18 @@ export type PutPiece =
   /** The data does not match the expected hash. */
   | { readonly ok: false; readonly reason: 'corrupt' };
 
+export interface BlobKind {
+  readonly isBackup?: boolean | undefined;
+}
+
 export interface StoreUsage {
   readonly blobs: number;
+  /** What counts toward the quota. Like `pinnedBytes`, it leaves out backup data. */
   readonly usedBytes: number;
   readonly pinnedBytes: number;
+  readonly backupBytes: number;
   readonly quotaBytes: number;
+  readonly diskBytes: number;
   readonly diskFreeBytes: number;
 }
 
@@ -58,6 +65,9 @@ export type BlobStoreEvent =
  * When a write or an unpin would take usage above 90 % of the quota, the least recently used unpinned blobs are evicted
  * until usage is 70 %. Blobs that are being read are not evicted.
  *
+ * A blob that is opened or uploaded as backup data does not count toward the quota, evicts nothing and is not evicted. Its
+ * writer limits it. Unpinning turns it into an ordinary cached blob.
+ *
  * Errors are ShoalErrors: `not-stored` (disk or quota full), `not-ready` (full until current reads finish), `not-found`,
  * `invalid-request`, `conflict`, `too-large`.
  */
@@ -74,7 +84,7 @@ export interface BlobStore {
    *
    * @throws ShoalError conflict if the existing blob has a different size
    */
-  open(digest: Digest, sizeBytes: number): Promise<BlobPieces>;
+  open(digest: Digest, sizeBytes: number, kind?: BlobKind): Promise<BlobPieces>;
   /** Verifies and stores one piece. Succeeds if the piece is already stored. */
   putPiece(digest: Digest, piece: number, bytes: Uint8Array, sha256: string): Promise<PutPiece>;
   /**
@@ -115,7 +125,7 @@ export interface BlobStore {
   verify(digest: Digest, signal: AbortSignal): Promise<'intact' | 'damaged' | 'absent'>;
 
   /** Starts an upload. @throws ShoalError rate-limited if too many uploads are open */
-  beginUpload(): Promise<Upload>;
+  beginUpload(kind?: BlobKind): Promise<Upload>;
   upload(id: string): Upload | undefined;
   /**
    * Appends a request body to an upload. Only one append may run per upload at a time.

@@ -13,6 +13,8 @@ export class DiskBlob {
   readonly addedAtMs: number;
   usedAtMs: number;
   isPinned = false;
+  /** See `BlobStore`. It survives a restart only once the blob is complete. */
+  isBackup = false;
   /** Undefined once the blob is complete. */
   partial: PartialFile | undefined;
   completing: Promise<{ readonly ok: boolean }> | undefined;
@@ -32,11 +34,12 @@ export class DiskBlob {
     return new DiskBlob(digest, new BlobProgress(sizeBytes, new PieceSet(pieceCountOf(sizeBytes)), false), addedAtMs);
   }
 
-  static complete(digest: Digest, { sizeBytes, addedAtMs, isPinned, pieces }: Metadata): DiskBlob {
+  static complete(digest: Digest, { sizeBytes, addedAtMs, isPinned, isBackup, pieces }: Metadata): DiskBlob {
     const have = PieceSet.full(pieceCountOf(sizeBytes));
     const blob = new DiskBlob(digest, new BlobProgress(sizeBytes, have, true), addedAtMs);
     blob.#sha256 = pieces;
     blob.isPinned = isPinned;
+    blob.isBackup = isBackup;
     return blob;
   }
 
@@ -50,8 +53,8 @@ export class DiskBlob {
 
   /** Valid only when all piece hashes are set. */
   get metadata(): Metadata {
-    const { sizeBytes, addedAtMs, isPinned } = this;
-    return { sizeBytes, addedAtMs, isPinned, pieces: this.#sha256 };
+    const { sizeBytes, addedAtMs, isPinned, isBackup } = this;
+    return { sizeBytes, addedAtMs, isPinned, isBackup, pieces: this.#sha256 };
   }
 
   get stored(): StoredBlob {

@@ -1,14 +1,13 @@
-import { statfs } from 'node:fs/promises';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
-import { diskFreeBytes } from '../../../foundation/lib/local-files.ts';
-import { chooseEvictions, quotaShortage, type Shortage, willBeFree } from '../core/eviction.ts';
+import { diskSpaceOf } from '../../../foundation/lib/local-files.ts';
+import { chooseEvictions, keptFreeBytesOf, quotaShortage, type Shortage, willBeFree } from '../core/eviction.ts';
 import type { BlobManager } from './blob-manager.ts';
 import { writing } from './disk-errors.ts';
 
-const GiB = 1024 ** 3;
+const MIN_FREE_BYTES = 512 * 1024 ** 2;
 
 export interface DiskSpaceDeps {
   readonly directory: string;
@@ -32,8 +31,7 @@ export class DiskSpace {
 
   /** Returns the default space to leave free: 5 % of the disk, at least 512 MiB and at most 8 GiB. */
   static async defaultMinFreeBytes(directory: string): Promise<number> {
-    const { blocks, bsize } = await statfs(directory);
-    return Math.min(8 * GiB, Math.max(GiB / 2, blocks * bsize * 0.05));
+    return Math.max(MIN_FREE_BYTES, keptFreeBytesOf((await diskSpaceOf(directory)).diskBytes));
   }
 
   get quotaBytes(): number {
@@ -41,20 +39,24 @@ export class DiskSpace {
   }
 
   get usedBytes(): number {
-    return this.#deps.manager.index.totalBytes + this.#deps.uploads().usedBytes;
+    return this.#deps.manager.index.bytesOf(({ isBackup }) => !isBackup) + this.#deps.uploads().usedBytes;
   }
 
-  diskFreeBytes(): Promise<number> {
-    return diskFreeBytes(this.#deps.directory);
+  disk(): ReturnType<typeof diskSpaceOf> {
+    return diskSpaceOf(this.#deps.directory);
   }
 
   /**
    * Reserves `neededBytes` while `action` runs, so that concurrent writes cannot count on the same space. Before it returns,
-   * the action must add the bytes to the index or to an upload.
+   * the action must add the bytes to the index or to an upload. Backup data needs only free disk space, and evicts nothing.
    *
    * @throws ShoalError not-stored, or not-ready if there will be enough space after current reads finish
    */
-  async withReservation<T>(neededBytes: number, action: () => Promise<T>): Promise<T> {
+  async withReservation<T>(neededBytes: number, isBackup: boolean, action: () => Promise<T>): Promise<T> {
+    if (isBackup) {
+      if ((await this.#lackingBytes(neededBytes)) > 0) throw await this.#diskLow();
+      return action();
+    }
     this.#reservedBytes += neededBytes;
     try {
       await this.#ensureSpace(neededBytes).catch(async (error: unknown) => {
@@ -96,20 +98,21 @@ export class DiskSpace {
   }
 
   async #freeDisk(neededBytes: number): Promise<void> {
-    const { minFreeBytes } = this.#deps;
-    const lacking = async () =>
-      neededBytes + minFreeBytes + this.#unwrittenBytes() - (await writing(() => this.diskFreeBytes()));
-    const lackingBytes = await lacking();
+    const lackingBytes = await this.#lackingBytes(neededBytes);
     if (lackingBytes <= 0) return;
     const isFreed = await this.#free({ mustFreeBytes: lackingBytes, shouldFreeBytes: lackingBytes });
-    if (isFreed && (await lacking()) <= 0) return;
-    throw new ShoalError(
-      'not-stored',
-      msg('registry.disk-low', {
-        free: formatBytesRoundedDown(await this.diskFreeBytes()),
-        minFree: formatBytesRoundedDown(minFreeBytes),
-      }),
-    );
+    if (!isFreed || (await this.#lackingBytes(neededBytes)) > 0) throw await this.#diskLow();
+  }
+
+  async #lackingBytes(neededBytes: number): Promise<number> {
+    const wantedBytes = neededBytes + this.#deps.minFreeBytes + this.#unwrittenBytes();
+    return wantedBytes - (await writing(() => this.disk())).diskFreeBytes;
+  }
+
+  async #diskLow(): Promise<ShoalError> {
+    const free = formatBytesRoundedDown((await this.disk()).diskFreeBytes);
+    const minFree = formatBytesRoundedDown(this.#deps.minFreeBytes);
+    return new ShoalError('not-stored', msg('registry.disk-low', { free, minFree }));
   }
 
   /** Evicts blobs. Returns whether it freed the required amount. */

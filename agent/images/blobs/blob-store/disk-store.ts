@@ -9,7 +9,16 @@ import type { Log } from '../../../foundation/lib/log.ts';
 import { pieceCountOf, pieceRange } from '../core/pieces.ts';
 import { BlobManager } from './blob-manager.ts';
 import { BlobReader } from './blob-reader.ts';
-import type { BlobPieces, BlobStore, BlobStoreEvent, PutPiece, StoredBlob, StoreUsage, Upload } from './blob-store.ts';
+import type {
+  BlobKind,
+  BlobPieces,
+  BlobStore,
+  BlobStoreEvent,
+  PutPiece,
+  StoredBlob,
+  StoreUsage,
+  Upload,
+} from './blob-store.ts';
 import { checkedDigest, hashLike } from './digests.ts';
 import type { DiskBlob } from './disk-blob.ts';
 import { writing } from './disk-errors.ts';
@@ -87,9 +96,11 @@ export class DiskStore implements BlobStore {
   }
 
   async usage(): Promise<StoreUsage> {
-    const { size, pinnedBytes } = this.#manager.index;
+    const { index } = this.#manager;
     const { usedBytes, quotaBytes } = this.#space;
-    return { blobs: size, usedBytes, pinnedBytes, quotaBytes, diskFreeBytes: await this.#space.diskFreeBytes() };
+    const pinnedBytes = index.bytesOf(({ isPinned, isBackup }) => isPinned && !isBackup);
+    const backupBytes = index.bytesOf(({ isBackup }) => isBackup);
+    return { blobs: index.size, usedBytes, pinnedBytes, backupBytes, quotaBytes, ...(await this.#space.disk()) };
   }
 
   onEvent(handler: (event: BlobStoreEvent) => void): () => void {
@@ -105,7 +116,7 @@ export class DiskStore implements BlobStore {
       return digest;
     }
     const path = this.#layout.upload(randomUUID());
-    await this.#space.withReservation(bytes.length, async () => {
+    await this.#space.withReservation(bytes.length, false, async () => {
       try {
         await writing(() => writeSynced(path, bytes));
         await this.#manager.store(digest, { path, sizeBytes: bytes.length, pieces: pieceHashesOf(bytes) });
@@ -116,17 +127,20 @@ export class DiskStore implements BlobStore {
     return digest;
   }
 
-  async open(digest: Digest, sizeBytes: number): Promise<BlobPieces> {
+  async open(digest: Digest, sizeBytes: number, { isBackup = false }: BlobKind = {}): Promise<BlobPieces> {
     this.#assertOpen();
     checkedDigest(digest);
     checkSize(sizeBytes);
     const { index } = this.#manager;
     const blob =
       index.get(digest) ??
-      (await this.#space.withReservation(sizeBytes, () => this.#manager.getOrCreate(digest, sizeBytes)));
+      (await this.#space.withReservation(sizeBytes, isBackup, () =>
+        this.#manager.getOrCreate(digest, sizeBytes, isBackup),
+      ));
     if (blob.sizeBytes !== sizeBytes) {
       throw new ShoalError('conflict', msg('registry.blob-size-conflict', { knownBytes: blob.sizeBytes, sizeBytes }));
     }
+    if (isBackup) await this.#manager.markAsBackup(blob);
     this.#manager.used(blob);
     blob.progress.clearFailure();
     return blob.pieces;
@@ -195,9 +209,9 @@ export class DiskStore implements BlobStore {
     return this.#reader.verify(digest, signal);
   }
 
-  async beginUpload(): Promise<Upload> {
+  async beginUpload({ isBackup = false }: BlobKind = {}): Promise<Upload> {
     this.#assertOpen();
-    return this.#uploads.begin();
+    return this.#uploads.begin(isBackup);
   }
 
   upload(id: string): Upload | undefined {

@@ -77,7 +77,7 @@ async function rebuildMetadata(
   try {
     const hashes = await hashFile(file, sizeBytes, algorithm);
     if (hashes?.whole !== hex) return undefined;
-    const metadata = { sizeBytes, addedAtMs: nowMs, isPinned: false, pieces: hashes.pieces };
+    const metadata = { sizeBytes, addedAtMs: nowMs, isPinned: false, isBackup: false, pieces: hashes.pieces };
     await new BlobFiles(layout).writeMetadata(digest, metadata);
     return DiskBlob.complete(digest, metadata);
   } finally {

@@ -7,12 +7,13 @@ export interface Metadata {
   readonly sizeBytes: number;
   readonly addedAtMs: number;
   readonly isPinned: boolean;
+  readonly isBackup: boolean;
   /** The concatenated SHA-256 hashes of the pieces. */
   readonly pieces: Buffer;
 }
 
-export function encodeMetadata({ sizeBytes, addedAtMs, isPinned, pieces }: Metadata): string {
-  return JSON.stringify({ version: 1, sizeBytes, addedAtMs, isPinned, pieces: pieces.toString('base64') });
+export function encodeMetadata({ sizeBytes, addedAtMs, isPinned, isBackup, pieces }: Metadata): string {
+  return JSON.stringify({ version: 1, sizeBytes, addedAtMs, isPinned, isBackup, pieces: pieces.toString('base64') });
 }
 
 /** Parses a `.meta` file. Returns undefined if it is invalid. */
@@ -25,5 +26,6 @@ export function decodeMetadata(text: string): Metadata | undefined {
   if (typeof addedAtMs !== 'number' || typeof isPinned !== 'boolean' || typeof pieces !== 'string') return undefined;
   const table = Buffer.from(pieces, 'base64');
   if (table.length !== pieceCountOf(sizeBytes) * HASH_BYTES) return undefined;
-  return { sizeBytes, addedAtMs, isPinned, pieces: table };
+  const isBackup = 'isBackup' in value && value.isBackup === true;
+  return { sizeBytes, addedAtMs, isPinned, isBackup, pieces: table };
 }

@@ -23,6 +23,7 @@ interface OpenUpload {
   readonly path: string;
   readonly file: FileHandle;
   readonly hash: Hash;
+  readonly isBackup: boolean;
   offsetBytes: number;
   progressAtMs: number;
   isBusy: boolean;
@@ -52,14 +53,15 @@ export class Uploads {
     return this.#uploads.size;
   }
 
+  /** The bytes that count toward the quota. */
   get usedBytes(): number {
     let bytes = 0;
-    for (const { offsetBytes } of this.#uploads.values()) bytes += offsetBytes;
+    for (const { offsetBytes, isBackup } of this.#uploads.values()) if (!isBackup) bytes += offsetBytes;
     return bytes;
   }
 
   /** @throws ShoalError rate-limited, not-stored */
-  async begin(): Promise<Upload> {
+  async begin(isBackup: boolean): Promise<Upload> {
     if (this.#uploads.size + this.#opening >= UPLOADS_MAX) await this.#sweep(STALLED_MS);
     if (this.#uploads.size + this.#opening >= UPLOADS_MAX) {
       throw new ShoalError('rate-limited', msg('registry.too-many-uploads', { count: UPLOADS_MAX }));
@@ -71,7 +73,17 @@ export class Uploads {
       const file = await writing(() => open(path, 'wx+', 0o600));
       const hash = createHash('sha256');
       const progressAtMs = this.#clock.nowMs();
-      this.#uploads.set(id, { id, path, file, hash, offsetBytes: 0, progressAtMs, isBusy: false, isGone: false });
+      this.#uploads.set(id, {
+        id,
+        path,
+        file,
+        hash,
+        isBackup,
+        offsetBytes: 0,
+        progressAtMs,
+        isBusy: false,
+        isGone: false,
+      });
     } finally {
       this.#opening--;
     }
@@ -150,7 +162,7 @@ export class Uploads {
       throw new ShoalError('too-large', msg('registry.blob-too-large', { maxBytes: limits.blobBytes }));
     }
     upload.progressAtMs = this.#clock.nowMs();
-    await this.#space.withReservation(bytes.length, async () => {
+    await this.#space.withReservation(bytes.length, upload.isBackup, async () => {
       if (upload.isGone) throw unknownUpload();
       // If a write fails halfway, the next write overwrites it.
       await writing(() => writeFully(upload.file, bytes, upload.offsetBytes));
@@ -170,7 +182,7 @@ export class Uploads {
     });
     const hashes = await writing(() => hashFile(file, sizeBytes, algorithm === 'sha256' ? undefined : algorithm));
     if (hashes === undefined || (hashes.whole ?? hex) !== hex) throw wrongDigest(digest);
-    return { path, sizeBytes, pieces: hashes.pieces };
+    return { path, sizeBytes, pieces: hashes.pieces, isBackup: upload.isBackup };
   }
 
   async #exclusively<T>(id: string, action: (upload: OpenUpload) => Promise<T>): Promise<T> {

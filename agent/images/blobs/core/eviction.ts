@@ -8,6 +8,13 @@ const LOW_WATER = 0.7;
 /** A partial blob that was used within this time counts as still downloading. */
 const PARTIAL_WANTED_MS = 60_000;
 
+/** Returns the space that the store leaves free on a disk of this size. */
+export const keptFreeBytesOf = (diskBytes: number): number => Math.min(8 * 1024 ** 3, diskBytes * 0.05);
+
+/** Checks whether blobs can join the cache without bringing an eviction closer than it is after the last one. */
+export const fitsCache = (usedBytes: number, addedBytes: number, quotaBytes: number): boolean =>
+  usedBytes + addedBytes <= quotaBytes * LOW_WATER;
+
 /** A candidate for eviction. */
 export interface Evictable {
   readonly digest: Digest;

@@ -7,6 +7,7 @@ import type { Log } from '../../../foundation/lib/log.ts';
 import { type BlobPeers, WRITE_COPIES } from '../blob-peers.ts';
 import type { ReplicaRules } from '../blob-references.ts';
 import type { Blobs } from '../blobs.ts';
+import { fitsCache } from '../core/eviction.ts';
 import { isSurplus } from '../core/holders.ts';
 import type { LocalBlobIndex } from './local-blob-index.ts';
 import { DEBOUNCE_MS, ReplicaBacklog, type ReplicaBacklogDeps } from './replica-backlog.ts';
@@ -133,11 +134,11 @@ export class ReplicaReconciler {
     const { blobs, blobReferences, localIndex } = this.#deps;
     if (localIndex.size === 0) return;
     const { pinnedBytes, quotaBytes } = await blobs.usage();
-    let excessBytes = pinnedBytes - (this.#deps.replicaRules?.().budgetedBytes() ?? 0) - quotaBytes * PINNED_SHARE_MAX;
+    let excessBytes = pinnedBytes - quotaBytes * PINNED_SHARE_MAX;
     if (excessBytes <= 0) return;
     const kept = localIndex
       .digests()
-      .filter((digest) => localIndex.isPinned(digest))
+      .filter((digest) => localIndex.isPinned(digest) && !this.#deps.replicaRules?.().isBackup(digest))
       .map((digest) => ({ digest, sizeBytes: localIndex.sizeOf(digest) ?? 0 }));
     const surplus: SizedBlob[] = [];
     for (const blob of kept.sort((a, b) => b.sizeBytes - a.sizeBytes)) {
@@ -193,9 +194,20 @@ export class ReplicaReconciler {
         .map(({ hostId }) => hostId);
       return isSurplus(digest, peers.hostId, wanted, pinnedHosts);
     });
+    await this.#removeSpareBackups(safe);
     await this.#unpin(safe);
     const barred = safe.filter((digest) => peers.barredHostsOf(digest).includes(peers.hostId));
     if (barred.length > 0) await this.#deps.blobs.remove(barred);
+  }
+
+  /** Removes surplus replicas of backup data if they would push images out of the cache. */
+  async #removeSpareBackups(surplus: readonly Digest[]): Promise<void> {
+    const { blobs, localIndex, replicaRules } = this.#deps;
+    const spare = surplus.filter((digest) => replicaRules?.().isBackup(digest));
+    if (spare.length === 0) return;
+    const { usedBytes, quotaBytes } = await blobs.usage();
+    const spareBytes = spare.reduce((sum, digest) => sum + (localIndex.sizeOf(digest) ?? 0), 0);
+    if (!fitsCache(usedBytes, spareBytes, quotaBytes)) await blobs.remove(spare);
   }
 
   /** Unpins the replicas that the bucket replaces. A record is not enough: the bucket must confirm each one now. */

@@ -1,7 +1,7 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { PINNED_SHARE_MAX } from '../../../../protocol/schemas/images/image.ts';
 import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
@@ -10,6 +10,7 @@ import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { type BlobLocations, keepCall, LOCATED_MAX, locateCall, touchCall } from '../blob-calls.ts';
 import { type BlobPeers, WRITE_COPIES } from '../blob-peers.ts';
 import type { ReplicaRules } from '../blob-references.ts';
+import type { BlobKind, StoreUsage } from '../blob-store/blob-store.ts';
 import type { Blobs } from '../blobs.ts';
 import type { Swarm } from '../swarm/swarm.ts';
 import { BlobLeases } from './blob-leases.ts';
@@ -66,12 +67,17 @@ export class Replication {
   }
 
   /** Downloads a blob and pins it as a replica. @throws ShoalError if no host can provide it or the disk is full */
-  async storeReplica(blob: SizedBlob & { readonly holder?: HostId | undefined }, signal: AbortSignal): Promise<void> {
+  async storeReplica(
+    blob: SizedBlob & BlobKind & { readonly holder?: HostId | undefined },
+    signal: AbortSignal,
+  ): Promise<void> {
     const { swarm, blobs, localIndex } = this.#deps;
     const { digest } = blob;
     this.#leases.copied(digest);
-    await this.#checkCapacity(blob);
+    const isBackup = blob.isBackup || this.#isBackup(digest);
+    await this.#checkCapacity(blob, isBackup);
     if (!this.isLeased(digest)) throw new ShoalError('not-found', msg('images.blob-deleted', { digest }));
+    if (isBackup) await blobs.open(digest, blob.sizeBytes, { isBackup });
     if (localIndex.sizeOf(digest) === undefined) await swarm.download(blob, signal).done;
     await blobs.pin([digest], true);
     await blobs.touch([digest]);
@@ -80,20 +86,18 @@ export class Replication {
     localIndex.pinned(digest, true);
   }
 
-  async #checkCapacity({ digest, sizeBytes }: SizedBlob): Promise<void> {
+  #isBackup(digest: Digest): boolean {
+    return this.#deps.replicaRules?.().isBackup(digest) ?? false;
+  }
+
+  async #checkCapacity(blob: SizedBlob, isBackup: boolean): Promise<void> {
     const { blobs, localIndex, replicaRules } = this.#deps;
-    if (localIndex.isPinned(digest)) return;
+    if (localIndex.isPinned(blob.digest)) return;
     const usage = await blobs.usage();
-    const quotaBytes = usage.quotaBytes;
-    const pinnedBytes = usage.pinnedBytes - (replicaRules?.().budgetedBytes() ?? 0);
-    if (replicaRules?.().fitsBudget(digest, usage) ?? pinnedBytes + sizeBytes <= quotaBytes * PINNED_SHARE_MAX) return;
-    this.#leases.forgetCopy(digest);
-    const sizes = {
-      limit: formatBytesRoundedDown(quotaBytes * PINNED_SHARE_MAX),
-      used: formatBytesRoundedDown(pinnedBytes),
-      size: formatBytesRoundedDown(sizeBytes),
-    };
-    throw new ShoalError('not-stored', msg('images.replica-quota-exceeded', sizes));
+    const reason = isBackup ? replicaRules?.().whyNoRoom(blob, usage) : whyOverQuota(blob, usage);
+    if (reason === undefined) return;
+    this.#leases.forgetCopy(blob.digest);
+    throw new ShoalError('not-stored', reason);
   }
 
   /**
@@ -302,8 +306,11 @@ export class Replication {
     const { blobs, localIndex } = this.#deps;
     const { digest } = blob;
     if (localIndex.isPinned(digest)) return undefined;
+    const isBackup = this.#isBackup(digest);
     try {
-      await this.#checkCapacity(blob);
+      await this.#checkCapacity(blob, isBackup);
+      // A spare copy has become part of the cache.
+      if (isBackup) await blobs.open(digest, blob.sizeBytes, { isBackup });
     } catch (error) {
       if (error instanceof ShoalError && error.code === 'not-stored') return error;
       throw error;
@@ -322,10 +329,11 @@ export class Replication {
     const { peers, calls } = this.#deps;
     const { digest, sizeBytes } = blob;
     const timeoutMs = copyTimeoutMs(sizeBytes);
+    const request = { digest, sizeBytes, ...(this.#isBackup(digest) && { isBackup: true }) };
     let asked = hostId;
     for (let passed = 0; ; passed++) {
       try {
-        await calls.call(asked, keepCall, { digest, sizeBytes }, { timeoutMs });
+        await calls.call(asked, keepCall, request, { timeoutMs });
         return;
       } catch (error) {
         const [next] = peers.nextFor(digest, passedOver, 1);
@@ -385,6 +393,15 @@ export class Replication {
     const allowed = this.#deps.peers.alive().filter((hostId) => !barred.includes(hostId));
     return Math.min(WRITE_COPIES, Math.max(1, allowed.length));
   }
+}
+
+function whyOverQuota({ sizeBytes }: SizedBlob, { pinnedBytes, quotaBytes }: StoreUsage): Message | undefined {
+  if (pinnedBytes + sizeBytes <= quotaBytes * PINNED_SHARE_MAX) return undefined;
+  return msg('images.replica-quota-exceeded', {
+    limit: formatBytesRoundedDown(quotaBytes * PINNED_SHARE_MAX),
+    used: formatBytesRoundedDown(pinnedBytes),
+    size: formatBytesRoundedDown(sizeBytes),
+  });
 }
 
 const isFull = (error: unknown): boolean => error instanceof ShoalError && error.code === 'not-stored';

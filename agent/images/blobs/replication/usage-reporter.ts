@@ -1,7 +1,6 @@
 import type { HostBlobs } from '../../../../protocol/schemas/foundation/host.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Controllers } from '../../../foundation/lib/controllers/controller.ts';
-import type { ReplicaRules } from '../blob-references.ts';
 import type { Blobs } from '../blobs.ts';
 
 /** Nothing reports a change of the free disk space. */
@@ -16,7 +15,6 @@ interface UsageReporterDeps {
   readonly changed: () => void;
   readonly clock: Pick<Clock, 'random'>;
   readonly controllers: Controllers;
-  readonly replicaRules?: () => ReplicaRules;
 }
 
 /**
@@ -59,14 +57,15 @@ export class UsageReporter {
 
   async #read(): Promise<HostBlobs> {
     const { blobs } = this.#deps;
-    const { usedBytes, pinnedBytes, quotaBytes, diskFreeBytes } = await blobs.usage();
-    const budgetedBytes = this.#deps.replicaRules?.().budgetedBytes() ?? 0;
+    const { usedBytes, pinnedBytes, backupBytes, quotaBytes, diskBytes, diskFreeBytes } = await blobs.usage();
     return {
       port: blobs.piecePort,
       usedBytes: roughly(usedBytes),
       pinnedBytes: roughly(pinnedBytes),
-      ...(budgetedBytes > 0 && { budgetedBytes: roughly(budgetedBytes) }),
+      ...(backupBytes > 0 && { backupBytes: roughly(backupBytes) }),
       quotaBytes,
+      // On ZFS the size changes with the use of other data sets.
+      diskBytes: roughly(diskBytes),
       diskFreeBytes: Math.floor(diskFreeBytes / 2 ** 30) * 2 ** 30,
     };
   }

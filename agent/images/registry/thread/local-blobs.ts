@@ -2,7 +2,7 @@ import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { TokenBucket } from '../../../foundation/lib/token-bucket.ts';
 import { appendBytes } from '../../blobs/blob-store/append-bytes.ts';
-import type { BlobStore, BlobStoreEvent } from '../../blobs/blob-store/blob-store.ts';
+import type { BlobKind, BlobStore, BlobStoreEvent } from '../../blobs/blob-store/blob-store.ts';
 import { readWhole } from '../../blobs/blob-store/read-whole.ts';
 import type { FetchOrigin, FetchPiece, TransferCaps, TransferStats } from '../../blobs/blobs.ts';
 import type { PieceClient } from '../../blobs/pieces/piece-client.ts';
@@ -28,14 +28,14 @@ export class LocalBlobs implements BlobCalls {
 
   list = async () => this.#deps.store.list();
   usage = () => this.#deps.store.usage();
-  open = (digest: Digest, sizeBytes: number) => this.#deps.store.open(digest, sizeBytes);
+  open = (...blob: Parameters<BlobStore['open']>) => this.#deps.store.open(...blob);
   complete = (digest: Digest, mismatchError?: Error) => this.#deps.store.complete(digest, mismatchError);
   fail = async (digest: Digest, error: Error) => this.#deps.store.fail(digest, error);
   readAll = (digest: Digest, maxBytes: number) => readWhole(this.#deps.store, digest, maxBytes);
   write = (bytes: Uint8Array, like?: Digest) => this.#deps.store.write(bytes, like);
   readPiece = (digest: Digest, piece: number) => this.#deps.store.readPiece(digest, piece);
   putPiece = (...piece: Parameters<BlobStore['putPiece']>) => this.#deps.store.putPiece(...piece);
-  beginUpload = () => this.#deps.store.beginUpload();
+  beginUpload = (kind?: BlobKind) => this.#deps.store.beginUpload(kind);
   append = (id: string, bytes: Uint8Array) => appendBytes(this.#deps.store, id, bytes);
   finishUpload = (id: string, digest: Digest) => this.#deps.store.finishUpload(id, digest);
   cancelUpload = (id: string) => this.#deps.store.cancelUpload(id);

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { diskFreeBytes } from '../../../foundation/lib/local-files.ts';
+import { diskSpaceOf } from '../../../foundation/lib/local-files.ts';
 import { systemClock } from '../../../foundation/lib/system-clock.ts';
 import type { TlsSource } from '../../../foundation/lib/tls-source.ts';
 import type { BlobStoreEvent } from '../../blobs/blob-store/blob-store.ts';
@@ -148,7 +148,7 @@ function blobsOf(thread: OnDemand<RunningThread>, kept: Kept, directory: string,
     'blobs',
     blobMethods.filter((method) => method !== 'watch'),
   );
-  const usage = async () => ({ ...kept.summary.usage, diskFreeBytes: await diskFreeBytes(directory) });
+  const usage = async () => ({ ...kept.summary.usage, ...(await diskSpaceOf(directory)) });
   return {
     ...calls,
     piecePort,

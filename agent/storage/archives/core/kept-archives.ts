@@ -17,6 +17,8 @@ const AFTER_OPERATION_MS = 5 * 60_000;
 const UPLOAD_MS = 6 * 3_600_000;
 /** The files of a backup that has failed wait this long for the next attempt. */
 const RESUME_MS = 24 * 3_600_000;
+/** How long the size of a backup predicts that of the next. A refusal that rests on it ends then. */
+export const PREDICTION_MS = 7 * 24 * 3_600_000;
 
 export interface KeptArchive {
   readonly storedBytes: number;
@@ -62,9 +64,15 @@ export function unrecordedLists(view: CatalogView): { list: FileList; untilMs: n
     .filter(({ id }) => !recorded.has(id))
     .map((list) => ({
       list,
-      untilMs: expiryMsOf(view, list.claim) + (latest.get(list.series) === list ? RESUME_MS : 0),
+      untilMs: expiryMsOf(view, list.claim) + (latest.get(list.series) === list ? keptMsOf(list) : 0),
     }));
 }
+
+const keptMsOf = ({ shortage }: FileList): number => (shortage ? PREDICTION_MS : RESUME_MS);
+
+/** Returns the lists of interrupted backups that stay only so that the next backup can continue from them. */
+export const leftoverLists = (view: CatalogView, nowMs: number): FileList[] =>
+  unrecordedLists(view).flatMap(({ list }) => (!list.shortage && expiryMsOf(view, list.claim) <= nowMs ? list : []));
 
 /** Returns the blobs that a record or a claim keeps. With `hasClaims`, the result also depends on time and on operations. */
 export function keptArchives(view: CatalogView, nowMs: number) {

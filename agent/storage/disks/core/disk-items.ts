@@ -32,6 +32,8 @@ export interface HostFacts {
   };
   readonly hasOwnBuildCache: boolean;
   readonly blobGarbageBytes: number;
+  /** The backup data in the folder of the blob store. */
+  readonly backupBytes: number;
 }
 
 type Engine = NonNullable<DiskScan['engine']>;
@@ -59,7 +61,7 @@ export function diskItemsOf(scan: DiskScan, facts: HostFacts): DiskItem[] {
   });
   return [
     ...volumes,
-    ...scan.folders.map((folder) => folderItem(folder, facts)),
+    ...scan.folders.flatMap((folder) => folderItems(folder, facts)),
     ...(engine === undefined ? [] : [...layerItems(engine, facts), ...containerItems(engine, scan.logs, facts)]),
   ];
 }
@@ -67,11 +69,20 @@ export function diskItemsOf(scan: DiskScan, facts: HostFacts): DiskItem[] {
 const isManaged = ({ name, labels }: Engine['containers'][number], { containerLabel }: HostFacts): boolean =>
   containerLabel in labels || name.startsWith(TEMPORARY_PREFIX);
 
-function folderItem(folder: Measured, facts: HostFacts): DiskItem {
+function folderItems(folder: Measured, facts: HostFacts): DiskItem[] {
   const item = { ...folder, kind: 'folder', automaticBytes: 0 } as const;
-  if (!folder.name.endsWith('/images')) return item;
+  if (!folder.name.endsWith('/images')) return [item];
   const command = `shoal image rm IMAGE && ${collectCommand(facts)}`;
-  return { ...item, automaticBytes: facts.blobGarbageBytes, ...(facts.canCollect && { command }) };
+  const backupBytes = Math.min(folder.sizeBytes, facts.backupBytes);
+  const sizeBytes = folder.sizeBytes - backupBytes;
+  const images = {
+    ...item,
+    sizeBytes,
+    automaticBytes: Math.min(sizeBytes, facts.blobGarbageBytes),
+    ...(facts.canCollect && { command }),
+  };
+  if (backupBytes === 0) return [images];
+  return [images, { ...item, kind: 'backups', sizeBytes: backupBytes, command: 'shoal backup rm BACKUP' }];
 }
 
 function copyItem({ disk, sizeBytes }: Measured, copy: VolumeCopy, records: CatalogView): DiskItem {

@@ -193,6 +193,7 @@ function HostDetails({ host, usage }: { readonly host: Host; readonly usage?: Ho
                   t('images.stored'),
                   t('capacity.of', { used: formatBytes(usage.usedBytes), total: formatBytes(usage.quotaBytes) }),
                 ],
+                [t('nav.backups'), formatBytes(usage.backupBytes ?? 0)],
                 [t('images.diskFree'), formatBytes(usage.diskFreeBytes)],
               ] as const)),
           [t('host.id'), <Copyable key="id" value={host.id} name={t('host.id')} />],

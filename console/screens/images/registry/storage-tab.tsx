@@ -66,5 +66,6 @@ const columns = (): readonly Column<HostImageUsage>[] => [
     ),
   },
   { label: t('storage.pinned'), isNumber: true, cell: ({ pinnedBytes }) => formatBytes(pinnedBytes) },
+  { label: t('nav.backups'), isNumber: true, cell: ({ backupBytes = 0 }) => formatBytes(backupBytes) },
   { label: t('images.diskFree'), isNumber: true, cell: ({ diskFreeBytes }) => formatBytes(diskFreeBytes) },
 ];

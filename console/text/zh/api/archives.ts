@@ -9,12 +9,14 @@ export const archives = {
   'archives.event-seed-copy': '已请求将目录复制到卷 {volume}',
   'archives.event-seed-deleted': '已删除上传的目录 {id}',
   'archives.too-large': '网格的单个归档最多可存储 {max}。',
-  'archives.no-space': '有足够空间存放数据的主机不足。请调高 SHOAL_IMAGES_QUOTA，或删除备份或镜像。',
+  'archives.no-space': '有足够空间存放数据的主机不足。请删除备份，或查看磁盘的占用情况：shoal host df',
   'archives.no-host': '该堆栈可使用的成员均未运行，网格无法存储其数据。请检查主机。',
   'archives.not-replicated': '无法将数据复制到第二台主机。请检查主机后重试。最后的错误：{reason}',
   'archives.over-budget':
     '备份超出了 {host} 上默认备份的磁盘预算，该堆栈在那里还剩 {left}。请删除旧备份、为堆栈设置自己的计划，或请网格管理员提高预算。',
-  'archives.disk-low': '默认备份会使 {host} 的磁盘空间不足。请释放该主机的空间。',
+  'archives.disk-low':
+    '这些数据会使 {host} 的磁盘空间不足，那里可用于备份的空间还剩 {left}。请释放该主机的空间，或删除旧备份。',
+  'archives.needs': '备份约需 {size}，因此未开始。{reason}',
   'archives.corrupt': '存储的数据已损坏。',
   'archives.unavailable': '可访问的主机上都没有数据的完好副本。请启动已停机的主机，或使用其他备份。',
   'archives.base-lost': '此备份与上一个备份共用的数据已不在任何可达的主机上。请重新备份，届时会再次存储这些数据。',

@@ -66,6 +66,10 @@ export const ScheduleState = Type.Object({
       isHostDown: Type.Optional(Type.Boolean()),
     }),
   ),
+  /** When it has last deleted a backup to make room for the next. */
+  madeRoomAt: Type.Optional(Timestamp),
+  /** Says how much room is left, while the next backup is close to not fitting. */
+  lowRoom: Type.Optional(detailOf(512)),
   /** The automatic backups since this time go with the stack, which is a fork or a preview, or has a time to live. */
   temporarySince: Type.Optional(Timestamp),
   removedAt: Type.Optional(Timestamp),

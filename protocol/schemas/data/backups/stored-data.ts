@@ -48,6 +48,8 @@ export const FileListPage = Type.Object({
   /** False while restic may still add files. */
   isComplete: Type.Boolean(),
   claim: Type.Omit(BlobClaim, ['sizeBytes']),
+  /** Set if the backup has run out of room, and then the list is empty. It would have added `neededBytes` for a volume of `sizeBytes`. */
+  shortage: Type.Optional(Type.Object({ path: Type.String(), neededBytes: Bytes, sizeBytes: Bytes })),
 });
 export type FileListPage = Type.Static<typeof FileListPage>;
 

@@ -140,6 +140,22 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
       expect(removed.map((event) => event.digest)).toEqual(digests.slice(1, 4));
     });
 
+    it('keeps backup data outside the quota, until it is unpinned', async () => {
+      const cached = await store.write(randomBytes(8 * MiB));
+      await opened.clock.advance(61_000);
+      const bytes = randomBytes(11 * MiB);
+      const { id } = await store.beginUpload({ isBackup: true });
+      await store.append(id, bodyOf(bytes), undefined);
+      const { digest } = await store.finishUpload(id, digestOf(bytes));
+      await store.open(digestOf(randomBytes(1)), 12 * MiB, { isBackup: true });
+      await store.pin([digest], true);
+      await store.write(randomBytes(MiB));
+      expect(store.stat(cached)).toBeDefined();
+      expect(await store.usage()).toMatchObject({ usedBytes: 9 * MiB, pinnedBytes: 0, backupBytes: 23 * MiB });
+      await store.pin([digest], false);
+      expect(await store.usage()).toMatchObject({ backupBytes: 12 * MiB });
+    });
+
     it('keeps blobs used in the last minute while the quota allows it', async () => {
       const digests: Digest[] = [];
       for (let n = 0; n < 10; n++) digests.push(await store.write(randomBytes(MiB)));

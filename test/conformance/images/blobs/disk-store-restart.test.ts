@@ -58,6 +58,7 @@ describe('DiskStore after a restart', () => {
     const [used, pinned] = [await before.write(bytes), await before.write(randomBytes(5))];
     const long = randomBytes(600_000);
     await before.finishUpload((await pushed(before, long)).id, digestOf(long, 'sha512'));
+    await before.open(pinned, 5, { isBackup: true });
     await before.pin([pinned], true);
     await clock.advance(3_600_000);
     before.touch([used]);
@@ -66,6 +67,7 @@ describe('DiskStore after a restart', () => {
     await before.close();
     const after = await openStore();
     expect(new Set(after.list())).toEqual(new Set(list));
+    expect(await after.usage()).toMatchObject({ backupBytes: 5 });
     expect(after.stat(used)?.usedAtMs).toBe(clock.nowMs());
     expect(after.stat(pinned)).toMatchObject({ isPinned: true, usedAtMs: clock.nowMs() - 3_600_000 });
     expect((await after.open(used, bytes.length)).sha256).toEqual(sha256);

@@ -121,33 +121,39 @@ it("a backup leaves another team's private cluster, and is still read and writte
     expect(barred.services.places.holdersOf(latest(mesh))).toEqual([host.name]);
   }));
 
-it('default backups stay within their budget, and take no space from others', () =>
+it('default backups stay within their budget, others within the disk, and none takes space from images', () =>
   withBackup(async (mesh, host) => {
-    for (const { layers } of mesh.hosts) layers.setQuota(1_000_000);
-    await mesh.until('the new quotas are known', () =>
-      mesh.hosts.every(({ id }) => host.services.view.recordOf(id)?.blobs?.quotaBytes === 1_000_000),
+    for (const { layers } of mesh.hosts) {
+      layers.setQuota(50_000);
+      layers.disk = { sizeBytes: 1_000_000 };
+    }
+    const cached = await host.layers.write(randomBytes(40_000));
+    await mesh.until('the new disks are known', () =>
+      mesh.hosts.every(({ id }) => host.services.view.recordOf(id)?.blobs?.quotaBytes === 50_000),
     );
     const write = (bytes: number) => onlyReplica(mesh).files.set('row', randomBytes(bytes).toString('base64'));
     const byDefault = { ...take, isDefault: true };
-    const refusal = { code: 'disk-full', detail: expect.stringContaining('disk budget') };
-    write(300_000);
-    expect(await problemOf(mesh, byDefault)).toMatchObject(refusal);
-    write(120_000);
+    write(350_000);
+    expect(await problemOf(mesh, byDefault)).toMatchObject({
+      code: 'disk-full',
+      detail: expect.stringContaining('disk budget'),
+    });
+    write(150_000);
     await deployed(mesh, 1, byDefault);
-    await mesh.until(
-      'the volume is measured',
-      () => (host.platform.volumes.list()[0]?.sizeBytes ?? 0) > 150_000,
-      600_000,
-    );
-    await mesh.advance(1_000);
-    const pauses = host.engine.calls.get('pause');
-    expect(await problemOf(mesh, byDefault)).toMatchObject(refusal);
-    expect(host.engine.calls.get('pause')).toBe(pauses);
-    // Other replicas may pin 600,000 bytes.
-    write(540_000);
+    write(300_000);
     await deployed(mesh, 1, take);
-    write(100_000);
-    expect((await problemOf(mesh, take))?.detail).toContain('Not enough hosts have space');
+    write(300_000);
+    expect((await problemOf(mesh, take))?.detail).toContain('too little disk space');
+    expect(host.layers.stat(cached)).toBeDefined();
+    for (const { layers } of mesh.hosts) expect((await layers.usage()).diskFreeBytes).toBeGreaterThan(100_000);
+    await mesh.until(
+      'the usage is reported',
+      () =>
+        host.platform.images
+          .usage()
+          .every(({ pinnedBytes, backupBytes = 0 }) => pinnedBytes === 0 && backupBytes > 400_000),
+      200_000,
+    );
   }));
 
 it('data that no backup has recorded is freed after its operation', () =>

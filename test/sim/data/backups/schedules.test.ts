@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
 import { begin, deployed, onMesh } from '../../framework/agent-scenario.ts';
@@ -47,25 +46,6 @@ it('backs up a new stack daily, says so once, and deletes those backups a week a
     expect([schedule.backups().length, schedule.get().isEnabled]).toEqual([2, false]);
     await schedule.sleep(DAY_MS);
     expect(schedule.backups()).toMatchObject([{ cause: 'manual' }]);
-  }));
-
-it('gives up the oldest default backups for the budget, never the newest, and reports and retries a skipped one', () =>
-  onMesh({ hosts: 1 }, async (mesh) => {
-    const schedule = scheduleOn(mesh);
-    await stackOn(mesh).up(services);
-    filesOf(mesh, 'shop/db').set('row', 'a');
-    for (let count = 0; count < 3; count++) await schedule.sleep(2 * DAY_MS);
-    const [, , newest] = schedule.backups();
-    await mesh.run(1, { kind: 'default-backups.put', isEnabled: true, budgetPercent: 1 });
-    filesOf(mesh, 'shop/db').set('row', randomBytes(200_000).toString('base64'));
-    mesh.host(1).layers.setQuota(10_000_000);
-    await schedule.sleep(DAY_MS);
-    await mesh.until('the problem', () => schedule.problems().length > 0, 120_000);
-    expect(schedule.problems()).toMatchObject([{ kind: 'backup.overdue', evidence: { code: 'archives.over-budget' } }]);
-    expect(schedule.backups()).toEqual([newest]);
-    await mesh.run(1, { kind: 'default-backups.put', isEnabled: true, budgetPercent: 30 });
-    await schedule.sleep(HOUR_MS / 3);
-    expect([schedule.backups().length, schedule.problems()]).toEqual([2, []]);
   }));
 
 it('takes one backup per tick across a restart of its steward, and keeps manual ones and the last with data', () =>

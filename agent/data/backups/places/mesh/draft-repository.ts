@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto';
 import type { Digest } from '../../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../../protocol/errors.ts';
+import type { HostId } from '../../../../../protocol/ids.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { FileListRef } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { Archive } from '../../../../foundation/lib/archive-file.ts';
@@ -44,6 +46,10 @@ export class DraftRepository implements ServedFiles {
   readonly #listed: [name: string, sizeBytes: number][];
   readonly #replications = new Set<Promise<void>>();
   #failure: unknown;
+  #isMeasuring = false;
+  /** The error of the first file that had no room while it was measuring. */
+  #noRoom: unknown;
+  #writingBytes = 0;
 
   constructor(deps: PlacesDeps, options: DraftOptions) {
     this.#deps = deps;
@@ -68,6 +74,20 @@ export class DraftRepository implements ServedFiles {
     return this.#writePages(this.#options.head, () => true);
   }
 
+  /**
+   * Runs a backup. If that runs out of room, the remaining files are only counted, so that `addedBytes` says how much room it needs.
+   * Without that number, old backups would be deleted, and apps paused, for a backup that cannot fit.
+   *
+   * @throws ShoalError disk-full, quota-exceeded
+   */
+  async measuring<T>(backUp: () => Promise<T>): Promise<T> {
+    this.#isMeasuring = true;
+    const result = await backUp().catch((error: unknown) => Promise.reject(this.#noRoom ?? error));
+    this.#isMeasuring = false;
+    if (this.#noRoom !== undefined) throw this.#noRoom;
+    return result;
+  }
+
   /** @throws ShoalError disk-full, quota-exceeded, not-replicated */
   async write(
     { type, sizeBytes }: { type: string; sizeBytes: number },
@@ -75,13 +95,9 @@ export class DraftRepository implements ServedFiles {
     signal: AbortSignal,
   ): Promise<Digest> {
     const { archiveStore, privateBlobs, steward } = this.#deps;
-    const { head, owner } = this.#options;
-    await this.#replicated(UNREPLICATED_MAX - 1, signal);
-    // The budget already counts the files that are listed. A quota counts only those of finished backups.
-    const full = await archiveStore.checkRoom(
-      { ...owner, freedBytes: (owner.freedBytes ?? 0) - this.addedBytes },
-      sizeBytes,
-    );
+    const { head } = this.#options;
+    const full = await this.#waitForRoom(sizeBytes, signal);
+    if (full === undefined) return digestOf(content);
     using blob = await privateBlobs.writeEncrypted(content).catch(explainStoreError);
     signal.throwIfAborted();
     const page = pageCountOf(this.#listed.push([nameOfFile(type, blob.digest), blob.sizeBytes])) - 1;
@@ -115,6 +131,35 @@ export class DraftRepository implements ServedFiles {
     return this.#deps.steward.change(fileListRecords.prefix(this.ref.id), () => dropListWrites(this.ref));
   }
 
+  /** Frees the same files as `discard`, and leaves an empty list that says how much room the backup needs. */
+  recordShortage(volume: { readonly path: string; readonly sizeBytes: number }): Promise<void> {
+    const neededBytes = this.addedBytes + (this.#noRoom === undefined ? this.#writingBytes : 0);
+    const head = { ...this.#options.head, shortage: { ...volume, neededBytes } };
+    return this.#deps.steward.change(fileListRecords.prefix(head.id), () => [
+      pageWrite(head, [], 0),
+      ...dropListWrites(this.ref).slice(1),
+    ]);
+  }
+
+  /** Returns the hosts that have no room for a file, or undefined if the file is only to be counted. */
+  async #waitForRoom(sizeBytes: number, signal: AbortSignal): Promise<HostId[] | undefined> {
+    const { owner } = this.#options;
+    if (this.#noRoom !== undefined) return undefined;
+    this.#writingBytes = sizeBytes;
+    try {
+      await this.#replicated(UNREPLICATED_MAX - 1, signal);
+      // The budget already counts the files that are listed. A quota counts only those of finished backups.
+      return await this.#deps.archiveStore.checkRoom(
+        { ...owner, freedBytes: (owner.freedBytes ?? 0) - this.addedBytes },
+        sizeBytes,
+      );
+    } catch (error) {
+      if (!this.#isMeasuring || !isOutOfSpace(error)) throw error;
+      this.#noRoom = error;
+      return undefined;
+    }
+  }
+
   async #writePages(head: FileListHead, isKept: (name: string) => boolean): Promise<void> {
     const { id, pages } = this.ref;
     const writes = Array.from({ length: pages }, (_, page) => pageWrite(head, this.#listed, page, isKept));
@@ -133,4 +178,13 @@ export class DraftRepository implements ServedFiles {
     signal.throwIfAborted();
     if (this.#failure !== undefined) throw this.#failure;
   }
+}
+
+export const isOutOfSpace = (error: unknown): boolean =>
+  error instanceof ShoalError && (error.code === 'disk-full' || error.code === 'quota-exceeded');
+
+async function digestOf(content: Archive): Promise<Digest> {
+  const hash = createHash('sha256');
+  for await (const chunk of content) hash.update(chunk);
+  return `sha256:${hash.digest('hex')}` as Digest;
 }

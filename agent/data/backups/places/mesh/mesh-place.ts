@@ -2,22 +2,23 @@ import assert from 'node:assert/strict';
 import { IN_MESH } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
 import { catalogViewOf } from '../../../../foundation/catalog/catalog.ts';
 import { counted } from '../../../../foundation/lib/archive-file.ts';
-import { backupRecords } from '../../../../storage/archives/records.ts';
+import { type NextBackup, predictSize } from '../core/predict-size.ts';
 import type { PlacesDeps } from '../deps.ts';
 import type { Place, PutOwner } from '../place.ts';
 import { ResticPlace } from '../restic/restic-place.ts';
 import type { TarIndexes } from '../tar/tar-index.ts';
 import { MeshRepositories, operationOf, ownerOf } from './mesh-repositories.ts';
 
-/** What new data is assumed to shrink to. It is low, because a wrong refusal would never correct itself. */
-const NEW_DATA_RATIO = 0.1;
-
-/** Implements `Places.checkRoom`. It assumes that only the growth since the stack's last backup in the mesh is new. */
-export async function checkMeshRoom({ catalog, archiveStore }: PlacesDeps, owner: PutOwner, sizeBytes: number) {
-  const earlier = catalogViewOf(catalog).list(backupRecords.prefix(owner.stack ?? ''));
-  const volumes = earlier.findLast(({ value }) => value.places.includes(IN_MESH))?.value.volumes ?? [];
-  const lastBytes = volumes.reduce((sum, each) => sum + each.sizeBytes, 0);
-  await archiveStore.checkRoom(ownerOf(owner), Math.max(1, Math.ceil((sizeBytes - lastBytes) * NEW_DATA_RATIO)));
+/** Implements `Places.checkRoom`. */
+export async function checkMeshRoom(
+  { catalog, archiveStore, clock }: PlacesDeps,
+  owner: PutOwner,
+  next: NextBackup,
+): Promise<void> {
+  const { neededBytes, isMeasured } = predictSize(catalogViewOf(catalog), owner.stack ?? '', next, clock.nowMs());
+  // The last attempt may have lacked the room that its temporary copy took.
+  const workingBytes = isMeasured ? next.volumes.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) : 0;
+  await archiveStore.checkRoomForAll(ownerOf(owner), neededBytes, workingBytes);
 }
 
 /** Returns the place that keeps backups in the mesh's blob store: volumes as restic snapshots, and single files as archives. */

@@ -30,7 +30,7 @@ import type { PlacesDeps } from '../deps.ts';
 import type { PutOptions, PutOwner } from '../place.ts';
 import type { BackupRequest, Repository, ServedFiles } from '../restic/restic.ts';
 import type { Repositories } from '../restic/restic-place.ts';
-import { DraftRepository } from './draft-repository.ts';
+import { DraftRepository, isOutOfSpace } from './draft-repository.ts';
 
 const MiB = 1024 ** 2;
 /** Each pack costs an entry in every list, so a large volume gets larger packs. restic allows up to 128 MiB. */
@@ -98,13 +98,16 @@ export class MeshRepositories implements Repositories {
       await draft.begin();
       if (previous === undefined) await restic.init(repository, signal);
       else if (!hasIndex) await restic.rebuildIndex(repository, signal);
-      const { snapshotId, sizeBytes } = await restic.backUp(repository, request, signal);
+      const { snapshotId, sizeBytes } = await draft.measuring(() => restic.backUp(repository, request, signal));
       if (previous !== undefined) await this.#prune(repository, signal);
       await draft.complete(signal);
       return { snapshotId, sizeBytes, addedBytes: draft.addedBytes, fileList: draft.ref };
     } catch (error) {
-      if (!isWorthResuming(signal.aborted ? signal.reason : error))
-        await draft.discard().catch((cause: unknown) => log.warn({ error: cause }, 'could not free a failed backup'));
+      const reason = signal.aborted ? signal.reason : error;
+      const warn = (cause: unknown) => log.warn({ error: cause }, 'could not free a failed backup');
+      if (isOutOfSpace(reason))
+        await draft.recordShortage({ path: request.path, sizeBytes: options.sizeBytes }).catch(warn);
+      else if (!isWorthResuming(reason)) await draft.discard().catch(warn);
       throw error;
     }
   }
@@ -123,7 +126,7 @@ export class MeshRepositories implements Repositories {
     const { meshBlobs, clock } = this.#deps;
     const unrecorded = new Map(unrecordedLists(this.#records).map(({ list, untilMs }) => [list.id, untilMs]));
     const lists = fileLists(this.#records).filter(
-      (list) => list.series === series && clock.nowMs() < (unrecorded.get(list.id) ?? Infinity),
+      (list) => list.series === series && !list.shortage && clock.nowMs() < (unrecorded.get(list.id) ?? Infinity),
     );
     const paid = filesOf(lists.findLast(({ id }) => !unrecorded.has(id)) ?? { pages: [] });
     const previous = lists.at(-1);
@@ -152,9 +155,6 @@ export class MeshRepositories implements Repositories {
     return this.#deps.cipher.decrypt(encryptedKey, passphrasePurposeOf(series));
   }
 }
-
-const isOutOfSpace = (error: unknown): boolean =>
-  error instanceof ShoalError && (error.code === 'disk-full' || error.code === 'quota-exceeded');
 
 /** The next attempt continues after an outage or an interruption. After any other failure, the space is freed. */
 const isWorthResuming = (error: unknown): boolean =>

@@ -1,10 +1,10 @@
 import { withoutUndefined } from '../../../../../protocol/foundation/setting-reader.ts';
-import type { Message } from '../../../../../protocol/messages/message.ts';
 import type { BackupRecord } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import type { Retention } from '../../../../../protocol/schemas/data/backups/schedule.ts';
+import { valuesUnder } from '../../../../foundation/catalog/core/values-under.ts';
 import { type CatalogView, timestamp, type Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../../foundation/lib/core/canonical-json.ts';
-import { backupRecords, meshBackupRecords } from '../../../../storage/archives/records.ts';
+import { backupRecords, meshBackupRecords, walPieceRecords } from '../../../../storage/archives/records.ts';
 import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { deployStateOf, readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { deletablePlaces } from '../../core/deletions.ts';
@@ -111,20 +111,23 @@ export function expiredBackups(backups: readonly ListedBackup[], keep: Retention
 const isOfCurrentStack = (view: CatalogView, stack: string, { stackCreatedAt }: ListedBackup): boolean =>
   stackCreatedAt !== undefined && stackCreatedAt === readStack(view, stack)?.createdAt;
 
-/** Returns the oldest default backup that a stack can do without, if a new one has failed because the disk budget is used up. */
-export function backupToGiveUp(
-  view: CatalogView,
-  stack: string,
-  reason: Message,
-  failedId?: string,
-): string | undefined {
-  // It may be nested in the message of a partial backup.
-  if (!JSON.stringify(reason).includes('"code":"archives.over-budget"')) return undefined;
-  const own = listedBackupsOf(view, stack).filter(
-    (each) => each.isDefault && each.cause !== 'base' && each.id !== failedId && isOfCurrentStack(view, stack, each),
-  );
+/**
+ * Returns the default backups that a stack can do without if room is short, those that it misses least first. That is the oldest, unless
+ * the log archive starts there: the log reaches the time of each later backup from that one, so it goes last.
+ */
+export function dispensableBackups(view: CatalogView, stack: string): ListedBackup[] {
+  const all = listedBackupsOf(view, stack).filter((each) => isOfCurrentStack(view, stack, each));
+  const own = all.filter((each) => each.isDefault && each.cause !== 'base');
   const kept = [own[0], own.find(isComplete), ...irreplaceableOf(own)];
-  return own.findLast((backup) => !kept.includes(backup) && !isBeingRestored(view, backup.id))?.id;
+  const logs = Map.groupBy(valuesUnder(view, walPieceRecords.prefix(stack)), ({ chain }) => chain);
+  const firstBases = [...logs.values()].map((pieces) => {
+    const sinceMs = pieces.reduce((least, { from }) => Math.min(least, from.readMs), Infinity);
+    return all.findLast(({ takenAt }) => Date.parse(takenAt) >= sinceMs);
+  });
+  return own
+    .filter((backup) => !kept.includes(backup) && !isBeingRestored(view, backup.id))
+    .reverse()
+    .sort((a, b) => Number(firstBases.includes(a)) - Number(firstBases.includes(b)));
 }
 
 /** Checks whether a backup expires once its stack is removed. Off-site backups stay. */
