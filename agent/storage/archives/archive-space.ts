@@ -54,6 +54,7 @@ function indexArchives(records: CatalogView, clock: Clock) {
   };
 }
 
+type MeasuredHost = BudgetHost & Pick<StoreUsage, 'backupBytes'>;
 type Archives = ReadonlyMap<Digest, KeptArchive>;
 
 export interface RoomQuery extends Payer {
@@ -120,7 +121,10 @@ export class ArchiveSpace implements ReplicaRules {
     const diskFreeBytes = usage.diskFreeBytes + (this.writing.has(archive) ? archive.storedBytes : 0);
     const stored = this.#here({ ...usage, diskFreeBytes });
     const here = { ...stored, held: [...stored.held, ...[...this.writing].filter((each) => each !== archive)] };
-    const hosts = new Map([...this.#others(this.#index().archives), [meshBlobs.peers.hostId, here]]);
+    const hosts = new Map<HostId, MeasuredHost>([
+      ...this.#others(this.#index().archives),
+      [meshBlobs.peers.hostId, here],
+    ]);
     const whyFull = (host: BudgetHost | undefined) => {
       const room = host && roomOn(this.#records, host, archive);
       return room && archive.storedBytes > room.leftBytes ? room.reason : undefined;
@@ -139,7 +143,10 @@ export class ArchiveSpace implements ReplicaRules {
     const usage = await blobs.usage();
     return (query, view) => {
       const { archives } = view ? keptArchives(view, clock.nowMs()) : this.#index();
-      const hosts = new Map([...this.#others(archives), [meshBlobs.peers.hostId, this.#here(usage, archives)]]);
+      const hosts = new Map<HostId, MeasuredHost>([
+        ...this.#others(archives),
+        [meshBlobs.peers.hostId, this.#here(usage, archives)],
+      ]);
       const roomOf = (hostId: HostId) => {
         const host = hosts.get(hostId);
         if (host === undefined) return [];

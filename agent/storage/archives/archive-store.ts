@@ -10,6 +10,7 @@ import { ownerOf } from '../../foundation/access/core/access.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { type Archive, counted } from '../../foundation/lib/archive-file.ts';
+import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';
 import type { SizedBlob } from '../../images/blobs/replication/replication.ts';
 import type { ArchiveSpace, ArchiveSpaceDeps, RoomEstimate } from './archive-space.ts';
 import type { KeptArchive } from './core/kept-archives.ts';
@@ -17,6 +18,7 @@ import { encrypt, KEY_BYTES, keyPurposeOf } from './encryption.ts';
 import { seedRecords } from './records.ts';
 
 const CHECK_BYTES = 16 * 1024 ** 2;
+const CHECKS_MAX = 256;
 
 export type ArchiveStoreDeps = ArchiveSpaceDeps & Pick<CatalogServices, 'cipher' | 'steward'>;
 
@@ -38,6 +40,8 @@ interface WriteOptions extends ArchiveOwner {
 export class ArchiveStore {
   readonly #deps: ArchiveStoreDeps;
   readonly #space: ArchiveSpace;
+  /** The result of `#spaceForBackups` at the last check for each stack. */
+  readonly #checkedBytes = new Map<string | undefined, number>();
 
   constructor(deps: ArchiveStoreDeps, space: ArchiveSpace) {
     this.#deps = deps;
@@ -68,10 +72,22 @@ export class ArchiveStore {
    */
   async checkRoomForAll(owner: ArchiveOwner, storedBytes: number, workingBytes: number): Promise<void> {
     this.#requireQuota(owner, storedBytes);
+    dropOldest(this.#checkedBytes, CHECKS_MAX - 1);
+    this.#checkedBytes.set(owner.stack, await this.#spaceForBackups());
     const writers = new Map([[this.#deps.meshBlobs.peers.hostId, workingBytes]]);
     const room = (await this.estimateRoom())({ ...this.#describe(owner, storedBytes), writers });
     if (room === undefined || storedBytes <= room.leftBytes) return;
     throw new ShoalError('disk-full', msg('archives.needs', { size: formatBytes(storedBytes), reason: room.reason }));
+  }
+
+  /** Returns the disk space that other data, such as a temporary copy, has taken since `checkRoomForAll` for a stack. */
+  async takenSinceCheck(stack: string | undefined): Promise<number> {
+    return Math.max(0, (this.#checkedBytes.get(stack) ?? 0) - (await this.#spaceForBackups()));
+  }
+
+  async #spaceForBackups(): Promise<number> {
+    const { diskFreeBytes, backupBytes } = await this.#deps.blobs.usage();
+    return diskFreeBytes + backupBytes;
   }
 
   /** See `ArchiveSpace`. */

@@ -28,7 +28,7 @@ export async function roomNeedOf(
   if (volumes.length === 0) return undefined;
   const estimate = await archiveStore.estimateRoom();
   const nowMs = clock.nowMs();
-  const { neededBytes, isMeasured } = predictSize(
+  const { neededBytes, copyBytes } = predictSize(
     records,
     stack,
     { volumes: volumes.map(sizedVolumeOf), isManual: false },
@@ -42,9 +42,11 @@ export async function roomNeedOf(
     neededBytes,
     nowMs,
     roomWith(view, hasCopy) {
-      // The check before the pause asks for the same.
       const copyBytesOf = (own: typeof volumes) =>
-        hasCopy || isMeasured ? sumOf(own, ({ copy }) => copy.sizeBytes ?? 0) : 0;
+        Math.min(
+          sumOf(own, ({ copy }) => copy.sizeBytes ?? 0),
+          hasCopy ? Infinity : copyBytes,
+        );
       const writers = new Map<HostId, number>(byHost.map(([hostId, own]) => [hostId, copyBytesOf(own)]));
       return estimate({ ...payer, writers }, view);
     },

@@ -48,8 +48,11 @@ export const FileListPage = Type.Object({
   /** False while restic may still add files. */
   isComplete: Type.Boolean(),
   claim: Type.Omit(BlobClaim, ['sizeBytes']),
-  /** Set if the backup has run out of room, and then the list is empty. It would have added `neededBytes` for a volume of `sizeBytes`. */
-  shortage: Type.Optional(Type.Object({ path: Type.String(), neededBytes: Bytes, sizeBytes: Bytes })),
+  /**
+   * Set if the backup has run out of room, and then the list is empty. It would have added `neededBytes` for a volume of `sizeBytes`,
+   * while its temporary copy took `copyBytes`.
+   */
+  shortage: Type.Optional(Type.Object({ path: Type.String(), neededBytes: Bytes, copyBytes: Bytes, sizeBytes: Bytes })),
 });
 export type FileListPage = Type.Static<typeof FileListPage>;
 

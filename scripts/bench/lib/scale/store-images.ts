@@ -21,7 +21,10 @@ function storeBlob(layout: Layout, text: string, type: string): Descriptor {
   const sizeBytes = text.length;
   mkdirSync(layout.blobFolder(digest), { recursive: true });
   writeFileSync(layout.blob(digest), text);
-  writeFileSync(layout.metadata(digest), encodeMetadata({ sizeBytes, addedAtMs: Date.now(), isPinned: true, pieces }));
+  writeFileSync(
+    layout.metadata(digest),
+    encodeMetadata({ sizeBytes, addedAtMs: Date.now(), isPinned: true, isBackup: false, pieces }),
+  );
   return { digest, sizeBytes, mediaType: `application/vnd.oci.image.${type}` };
 }
 

@@ -1,5 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { dispensableBackups } from '../../../../agent/data/backups/schedules/core/retention.ts';
+import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
+import { walPieceRecords } from '../../../../agent/storage/archives/records.ts';
+import { tarOfFiles } from '../../../../agent/storage/volumes/volume-files-fake.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { onMesh } from '../../framework/agent-scenario.ts';
@@ -20,8 +24,7 @@ async function shopOn(mesh: MemoryMesh) {
   return {
     ...schedule,
     layers,
-    write: (name: string, bytes: number) =>
-      filesOf(mesh, 'shop/db').set(name, randomBytes(bytes).toString('hex').slice(bytes)),
+    write: (name: string, bytes: number) => filesOf(mesh, 'shop/db').set(name, randomBytes(bytes).toString('base64')),
     async night() {
       await schedule.sleep(DAY_MS);
       await mesh.advance(30_000);
@@ -121,4 +124,58 @@ it('leaves free space for the disk guard, and for a copy of the volumes', () =>
       expect((await shop.layers.usage()).diskFreeBytes).toBeGreaterThan(260 * KB);
     }
     expect([shop.kinds(), shop.notices()]).toEqual([[], expect.stringContaining('keeps only')]);
+  }));
+
+it('deletes what an interrupted backup of another stack has left, instead of a backup', () =>
+  onMesh({ hosts: 1 }, async (mesh) => {
+    const shop = await shopOn(mesh);
+    for (let night = 0; night < 2; night++) {
+      shop.write('row', 70 * KB);
+      await shop.night();
+    }
+    const before = shop.ids();
+    const tar = tarOfFiles(new Map([['row', randomBytes(210 * KB).toString('base64')]]));
+    const { signal } = new AbortController();
+    const options = { backupId: before[0] ?? '', stack: 'blog', isDefault: true, isWithoutOperation: true, signal };
+    await mesh.settle(
+      mesh
+        .host(1)
+        .services.places.get('mesh')
+        .put({ tar, volume: { stack: 'blog', name: 'one' } }, options),
+    );
+    shop.write('row', 70 * KB);
+    await shop.sleep(DAY_MS - HOUR_MS);
+    await shop.sleep(HOUR_MS);
+    await mesh.advance(30_000);
+    expect([shop.ids(), shop.failures()]).toEqual([[...before, expect.any(String)], []]);
+  }));
+
+it('gives up the backup at which the log archive starts last', () =>
+  onMesh({ hosts: 1 }, async (mesh) => {
+    const shop = await shopOn(mesh);
+    shop.write('row', KB);
+    for (let night = 0; night < 4; night++) await shop.night();
+    const [first, second, third] = shop.backups();
+    const piece = { chain: 'one', from: { readMs: Date.parse(second?.takenAt ?? '') - 1_000 } };
+    const view = overlay(mesh.host(1).platform.resources.view, [
+      { key: `${walPieceRecords.prefix('shop')}db/one`, value: piece },
+    ]);
+    expect(dispensableBackups(view, 'shop').map(({ id }) => id)).toEqual([first?.id, third?.id, second?.id]);
+  }));
+
+it('pauses only once for a backup that does not fit beside its temporary copy', () =>
+  onMesh({ hosts: 1 }, async (mesh) => {
+    const shop = await shopOn(mesh);
+    const { restic } = mesh.host(1);
+    const backUp = restic.backUp.bind(restic);
+    vi.spyOn(restic, 'backUp').mockImplementation((...args) => {
+      shop.layers.disk = { sizeBytes: 1_000 * KB, otherBytes: 700 * KB };
+      return backUp(...args);
+    });
+    shop.write('row', 200 * KB);
+    for (let night = 0; night < 3; night++) {
+      shop.layers.disk = { sizeBytes: 1_000 * KB, otherBytes: 450 * KB };
+      await shop.night();
+    }
+    expect([shop.pauses(), shop.kinds()]).toEqual([1, ['backup.overdue']]);
   }));

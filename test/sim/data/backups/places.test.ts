@@ -144,7 +144,7 @@ it('default backups stay within their budget, others within the disk, and none t
     );
     const write = (bytes: number) => onlyReplica(mesh).files.set('row', randomBytes(bytes).toString('base64'));
     const byDefault = { ...take, isDefault: true };
-    write(350_000);
+    write(450_000);
     expect(await problemOf(mesh, byDefault)).toMatchObject({
       code: 'disk-full',
       detail: expect.stringContaining('disk budget'),
@@ -153,7 +153,7 @@ it('default backups stay within their budget, others within the disk, and none t
     await deployed(mesh, 1, byDefault);
     write(300_000);
     await deployed(mesh, 1, take);
-    write(300_000);
+    write(450_000);
     expect((await problemOf(mesh, take))?.detail).toContain('too little disk space');
     expect(host.layers.stat(cached)).toBeDefined();
     for (const { layers } of mesh.hosts) expect((await layers.usage()).diskFreeBytes).toBeGreaterThan(100_000);

@@ -13,7 +13,15 @@ async function publishedSizes(sizes: readonly number[]): Promise<readonly (numbe
   let usedBytes = 0;
   const blobs = {
     piecePort: 1,
-    usage: async () => ({ usedBytes, pinnedBytes: 0, quotaBytes: 10 * GiB, diskFreeBytes: 10 * GiB, blobs: 1 }),
+    usage: async () => ({
+      usedBytes,
+      pinnedBytes: 0,
+      backupBytes: 0,
+      diskBytes: 40 * GiB,
+      quotaBytes: 10 * GiB,
+      diskFreeBytes: 10 * GiB,
+      blobs: 1,
+    }),
   };
   const usage = new UsageReporter({
     blobs,

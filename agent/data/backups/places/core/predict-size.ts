@@ -15,6 +15,7 @@ import { blobsIn, distinctBytesOf } from '../../../../storage/archives/core/arch
 import { blobsOfFiles, fileLists, filesOf } from '../../../../storage/archives/core/file-lists.ts';
 import { PREDICTION_MS, unrecordedLists } from '../../../../storage/archives/core/kept-archives.ts';
 import { backupRecords } from '../../../../storage/archives/records.ts';
+import { sumOf } from '../../core/places.ts';
 import type { PlannedVolume } from '../../core/plan-backup.ts';
 import { paths } from '../restic/layout.ts';
 
@@ -45,8 +46,8 @@ export interface NextBackup {
 
 export interface Prediction {
   readonly neededBytes: number;
-  /** True if the last attempt has run out of room. */
-  readonly isMeasured: boolean;
+  /** What the temporary copy took in an attempt that has run out of room. */
+  readonly copyBytes: number;
 }
 
 /** Predicts what the next backup of a stack adds for some of its volumes. */
@@ -64,17 +65,20 @@ export function predictSize(
     const own = [paths.volume, paths.volumeTar].map((pathOf) => pathOf(stackIdOf(view, volume.stack), volume.name));
     const shortage = shortages.findLast(({ path }) => own.includes(path));
     if (shortage === undefined || isManual)
-      return { neededBytes: fromHistory(view, stack, volume, nowMs), isMeasured: false };
+      return { neededBytes: fromHistory(view, stack, volume, nowMs), copyBytes: 0 };
     // The data that a user has deleted since may be what did not fit.
     const shrunkBytes =
       volume.sizeBytes < SHRUNK_RATIO * shortage.sizeBytes ? shortage.sizeBytes - volume.sizeBytes : 0;
-    return { neededBytes: Math.max(0, shortage.neededBytes - shrunkBytes), isMeasured: true };
+    return { neededBytes: Math.max(0, shortage.neededBytes - shrunkBytes), copyBytes: shortage.copyBytes };
   });
-  const volumesBytes = all.reduce((sum, { neededBytes }) => sum + neededBytes, 0) - resumedBytesOf(view, stack);
+  const volumesBytes = sumOf(all, ({ neededBytes }) => neededBytes) - resumedBytesOf(view, stack);
   const last = view.list(backupRecords.prefix(stack)).findLast(({ value }) => !value.isOfMeshBackup)?.value;
   return {
     neededBytes: Math.max(1, Math.ceil(volumesBytes)) + distinctBytesOf(blobsIn(view, [last?.definition])),
-    isMeasured: all.some(({ isMeasured }) => isMeasured),
+    copyBytes: Math.min(
+      Math.max(0, ...all.map(({ copyBytes }) => copyBytes)),
+      sumOf(volumes, ({ sizeBytes }) => sizeBytes),
+    ),
   };
 }
 

@@ -15,10 +15,8 @@ export async function checkMeshRoom(
   owner: PutOwner,
   next: NextBackup,
 ): Promise<void> {
-  const { neededBytes, isMeasured } = predictSize(catalogViewOf(catalog), owner.stack ?? '', next, clock.nowMs());
-  // The last attempt may have lacked the room that its temporary copy took.
-  const workingBytes = isMeasured ? next.volumes.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) : 0;
-  await archiveStore.checkRoomForAll(ownerOf(owner), neededBytes, workingBytes);
+  const { neededBytes, copyBytes } = predictSize(catalogViewOf(catalog), owner.stack ?? '', next, clock.nowMs());
+  await archiveStore.checkRoomForAll(ownerOf(owner), neededBytes, copyBytes);
 }
 
 /** Returns the place that keeps backups in the mesh's blob store: volumes as restic snapshots, and single files as archives. */
