@@ -4,7 +4,6 @@ import { expandAliases } from './aliases.ts';
 import { CliError } from './cli-error.ts';
 import type { Handle, Handler } from './command-module.ts';
 import { loadCommands } from './commands/index.ts';
-import { withFlagNames } from './flags/field-errors.ts';
 import { deferFlagErrors } from './flags/option.ts';
 import type { Unknown } from './guesses/suggest-command.ts';
 import type { Io } from './io.ts';
@@ -28,6 +27,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
         await handler(session, command.opts() as Flags, argumentsOf(command));
       } catch (error) {
         if (!(error instanceof CliError)) throw error;
+        const { withFlagNames } = await import('./flags/field-errors.ts');
         throw withFlagNames(await withSuggestion(error, command, session), command);
       }
     });

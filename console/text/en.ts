@@ -309,6 +309,8 @@ export const en = {
   'deploy.from': 'Deploy from v{version}',
   'deploy.fromLatest': 'Start from the deployed version',
   'database.many': 'Databases',
+  'database.status.busy': 'changing',
+  'database.status.removed': 'removed, data kept',
   'deploy.stack': 'Stack',
   'deploy.stackHint': 'A set of related apps, such as shop',
   'deploy.health': 'Health check',

@@ -307,6 +307,8 @@ export const zh: Messages = {
   'deploy.from': '部署（基于 v{version}）',
   'deploy.fromLatest': '从其正在运行的版本开始',
   'database.many': '数据库',
+  'database.status.busy': '变更中',
+  'database.status.removed': '已移除，数据保留',
   'deploy.stack': '堆栈',
   'deploy.stackHint': '一组相关的应用，例如 shop',
   'deploy.health': '健康检查',

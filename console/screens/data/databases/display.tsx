@@ -3,7 +3,7 @@ import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useList } from '../../../store/resource.ts';
-import { databaseText } from '../../../text/database-text.ts';
+import { t } from '../../../text/text.ts';
 import { HealthStatus } from '../../../ui/health.tsx';
 
 export type DatabaseId = DatabaseLink['database'];
@@ -23,6 +23,6 @@ export const useLinks = (stack?: string) =>
 
 export const DatabaseStatus = ({ of }: { readonly of: Database }) => (
   <HealthStatus of={of}>
-    {of.status !== 'active' && <span class="badge">{databaseText(`status.${of.status}`)}</span>}
+    {of.status !== 'active' && <span class="badge">{t(`database.status.${of.status}`)}</span>}
   </HealthStatus>
 );
