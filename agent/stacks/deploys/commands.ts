@@ -4,7 +4,7 @@ import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { removeStack, undeleteStack } from './core/bin.ts';
-import { startPower } from './core/power.ts';
+import { powerTitleOf, startPower } from './core/power.ts';
 import { saveSettings } from './core/stacks.ts';
 import { startDeploy } from './core/start-deploy.ts';
 import { settingsRecords } from './records.ts';
@@ -24,7 +24,7 @@ const powerCommands = (['start', 'stop', 'restart'] as const).map((verb) =>
     ...onStack,
     action: verb === 'restart' ? 'app.restart' : 'container.power',
     decide: (command, view, context) => startPower(verb, command, view, context),
-    event: ({ stack }) => ({ kind: `stack.${verb}`, message: msg(`operation-kinds.${verb}-apps`, { stack }), stack }),
+    event: ({ stack }) => ({ kind: `stack.${verb}`, message: powerTitleOf(verb, stack), stack }),
   }),
 );
 

@@ -4,6 +4,15 @@ import type { CatalogView, DecideContext, Verdict } from '../../../foundation/ca
 import { refuseLocked } from '../../../foundation/operations/core/locks.ts';
 import { operationType } from '../../../foundation/operations/core/operation-type.ts';
 
+const TITLES = {
+  start: 'operation-kinds.start-apps',
+  stop: 'operation-kinds.stop-apps',
+  restart: 'operation-kinds.restart-apps',
+} as const;
+
+/** Returns the title of the operation, which is also the message of its event. */
+export const powerTitleOf = (verb: PowerVerb, stack: string) => msg(TITLES[verb], { stack });
+
 export const powerOperationType = (verb: PowerVerb) => operationType(`${verb}-apps`, PowerInput);
 
 /**
@@ -35,7 +44,7 @@ export function startPower(
   context: DecideContext,
 ): Verdict {
   const fields = {
-    title: msg(`operation-kinds.${verb}-apps`, { stack }),
+    title: powerTitleOf(verb, stack),
     stack,
     subject: { type: 'stack' as const },
     locks: ['power'],

@@ -30,6 +30,8 @@ interface AppName {
 /** A container that has exited this often since its start is not waited for. */
 const EXITS_MAX = 3;
 
+const HOST_DOWN = { start: 'stopped-stacks.start-host-down', stop: 'stopped-stacks.stop-host-down' } as const;
+
 const replicasOf = ({ view }: StacksDeps, { stack, app }: AppName) =>
   view.containersOf(stack, app).filter((container) => !isGone(container) && container.phase !== 'completed');
 
@@ -39,7 +41,7 @@ async function power(deps: StacksDeps, step: StepScope, name: AppName, action: '
   for (const { id } of pending().filter(isReachable))
     await step.send({ kind: 'container.power', ...name, containerId: id, action }, { key: id });
   const hosts = [...new Set(pending().flatMap((each) => (isReachable(each) ? [] : deps.view.nameOf(each.hostId))))];
-  if (hosts.length > 0) throw new ShoalError('conflict', msg(`stopped-stacks.${action}-host-down`, { ...name, hosts }));
+  if (hosts.length > 0) throw new ShoalError('conflict', msg(HOST_DOWN[action], { ...name, hosts }));
 }
 
 async function stopApp(deps: StacksDeps, step: StepScope, name: AppName): Promise<void> {
