@@ -134,6 +134,7 @@ function buildsEnd(state: string): void {
     number: 1,
     repository: 'shop/web',
     source: { type: 'upload', contextHash: 'same' },
+    attempts: [{ arch: 'amd64' }],
   };
   api.json(UPLOAD, { ticket: 'ticket' }, 201).json(BUILD, build, 201);
   api.json('GET /v1/stacks/shop/builds/bd_1/log', { text: 'compiling\n', isComplete: true });
@@ -163,14 +164,17 @@ test('a service is built on the mesh and deployed by digest, unless its build fa
 });
 
 test.each([
-  ['same', 'sha256:old'],
-  ['other', DIGEST],
-])('after a build of the %s files, %s is deployed', async (contextHash, digest) => {
+  ['same', 'amd64', 'sha256:old'],
+  ['same', 'arm64', DIGEST],
+  ['other', 'amd64', DIGEST],
+])('after a build of the %s files on %s, %s is deployed', async (contextHash, arch, digest) => {
   write('compose.yaml', 'services: { web: { build: . } }');
   write('Dockerfile', 'FROM scratch');
   buildsEnd('succeeded');
   api.json(`GET ${PATH}`, { ...stack, apps: [{ ...web, image: 'shop/web@sha256:old' }] });
-  api.list('GET /v1/builds', [{ source: { type: 'upload', contextHash }, result: { digest: 'sha256:old' } }]);
+  api.list('GET /v1/builds', [
+    { source: { type: 'upload', contextHash }, attempts: [{ arch }], result: { digest: 'sha256:old' } },
+  ]);
   await compose('up shop');
   expect(bodies(DEPLOY)).toMatchObject([{ compose: { images: [{ image: `shop/web@${digest}` }] } }]);
 });
