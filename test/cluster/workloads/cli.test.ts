@@ -33,7 +33,7 @@ describe('the command line client on a host', () => {
 
   it('deploys, prints the progress of each replica, and exits with 0', async () => {
     const { exitCode, out, err } = await shoal('deploy', 'team/web', ...image, '--replicas', '3', '-p', '80');
-    expect({ exitCode, err }).toMatchObject({ exitCode: 0, err: expect.stringMatching(/3 replicas.*done/) });
+    expect({ exitCode, err }).toMatchObject({ exitCode: 0, err: expect.stringMatching(/3 replicas.*succeeded/) });
     const lines = out.trim().split('\n');
     expect(lines[0]).toMatch(/^deploy team\/web v1, 3 replicas {2}op_\w{26}$/);
     for (const replica of [0, 1, 2]) {
