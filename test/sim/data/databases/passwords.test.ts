@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { backupRecords } from '../../../../agent/storage/archives/records.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import { watchContainers } from '../../../framework/linked-containers.ts';
@@ -78,6 +79,9 @@ it(
       maxConnections: 100,
       replicas: [],
     });
+    // The default backup asks the server for its tables.
+    const backups = () => mesh.host(1).services.catalog.list(backupRecords.prefix());
+    await mesh.until('the first backup', () => backups().length > 0);
     let execs = 0;
     for (const { engine } of mesh.hosts) engine.exec = () => new Promise(() => execs++);
     await mesh.advance(60_000);
