@@ -8,18 +8,20 @@ import { MessageText } from '../../../ui/message-text.tsx';
 import { Panel } from '../../../ui/panel.tsx';
 import { Badge, Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
+import { useVersionName } from '../../workloads/apps/use-app-data.ts';
 
 /** Shows each host's bid or refusal in an operation's auctions. Only the latest auction is expanded. */
-export function Decisions({ operation }: { readonly operation: Pick<AppOperation, 'decisions'> }) {
+export function Decisions({ operation }: { readonly operation: Pick<AppOperation, 'stack' | 'app' | 'decisions'> }) {
+  const nameOfVersion = useVersionName({ stack: operation.stack, name: operation.app });
   const [last, ...earlier] = operation.decisions.toReversed();
   return (
     <>
-      {last !== undefined && <DecisionPanel decision={last} />}
+      {last !== undefined && <DecisionPanel decision={last} nameOfVersion={nameOfVersion} />}
       {earlier.length > 0 && (
         <Collapsible title={t('decision.earlier')} summary={String(earlier.length)}>
           <div class="column">
             {earlier.map((decision) => (
-              <DecisionPanel key={decision.at} decision={decision} />
+              <DecisionPanel key={decision.at} decision={decision} nameOfVersion={nameOfVersion} />
             ))}
           </div>
         </Collapsible>
@@ -28,7 +30,12 @@ export function Decisions({ operation }: { readonly operation: Pick<AppOperation
   );
 }
 
-function DecisionPanel({ decision }: { readonly decision: Decision }) {
+interface PanelProps {
+  readonly decision: Decision;
+  readonly nameOfVersion: (version: number) => string;
+}
+
+function DecisionPanel({ decision, nameOfVersion }: PanelProps) {
   const { at, version, wanted, offers, refusals, placed, notes = [] } = decision;
   const isFull = placed.length >= wanted;
   return (
@@ -38,7 +45,7 @@ function DecisionPanel({ decision }: { readonly decision: Decision }) {
       actions={
         <>
           <span class="muted small">
-            {version !== undefined && `v${version} `}
+            {version !== undefined && `${nameOfVersion(version)} `}
             {placed.map(({ replica }) => `#${replica}`).join(' ')}
           </span>
           <Badge tone={isFull ? 'ok' : 'bad'}>{t('decision.placed', { placed: placed.length, wanted })}</Badge>

@@ -182,7 +182,7 @@ function ChildDecisions({ id }: { readonly id: string }) {
         return [...Map.groupBy(items, ({ operationId }) => operationId)].map(([operationId, decisions]) => (
           <div key={operationId} class="column-tight">
             <h3>{decisions[0]?.app}</h3>
-            <Decisions operation={{ decisions }} />
+            {decisions[0] && <Decisions operation={{ ...decisions[0], decisions }} />}
           </div>
         ));
       }}

@@ -24,7 +24,7 @@ export function PlacementTab({ app, containers }: { readonly app: App; readonly 
         <div class="column-tight">
           <h2>{appText('history')}</h2>
           <p class="muted">{appText('historyHint')}</p>
-          <Decisions operation={{ decisions }} />
+          <Decisions operation={{ stack: app.stack, app: app.name, decisions }} />
         </div>
       )}
     </div>
