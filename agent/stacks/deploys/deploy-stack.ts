@@ -7,7 +7,7 @@ import type { CatalogView, Write } from '../../foundation/catalog/core/verdict.t
 import type { Op } from '../../foundation/operations/op.ts';
 import { failureOf, LONG_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { whatIsLeftIn } from '../../workloads/apps/check-stack-empty.ts';
-import { hasSettings } from '../../workloads/apps/core/stacks.ts';
+import { hasSettings, previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { AppStarts } from './app-starts.ts';
 import type { ChangeSet } from './core/change-set.ts';
@@ -133,7 +133,9 @@ function endDeploy(deps: StacksDeps, op: Op<StackInput>, changes: ChangeSet): Wr
   const { notes = [], revertedTo } = isCommitted ? {} : outcomeOfUndo(deps, operation, changes);
   for (const note of [...restoreAdviceOf(deps, operation), ...notes]) op.note(note);
   // A failed fork or adoption deletes the stack that it has created. Any other stack stays for the next try.
-  const isDiscarded = kind === 'stack-fork' || (kind === 'stack-adopt' && !hasSettings(records, stack));
+  // A preview is deleted by its parent, which would otherwise create it again at once, and repeat the failed copy.
+  const isOwnFork = kind === 'stack-fork' && previewParentOf(records, stack) === undefined;
+  const isDiscarded = isOwnFork || (kind === 'stack-adopt' && !hasSettings(records, stack));
   const isEmpty = isDiscarded && changes.rollsBack && !isCommitted && whatIsLeftIn(deps, stack) === undefined;
   return finishWrites(records, operation, { revertedTo, isEmpty });
 }
