@@ -54,6 +54,13 @@ export async function checkFailedVisit(
   );
 }
 
+/** Asks every member, because a container can stop before all of them know that a deploy has removed its app. */
+async function isBeingDeleted(run: Run, stack: string, app: string): Promise<boolean> {
+  const stateOn = async (host: string) =>
+    (await run.client('admin', host).get('getApp', { params: { stack, app } }))?.state;
+  return (await Promise.all(run.members.map(stateOn))).includes('deleting');
+}
+
 /** Returns a check that no app loses more replicas than users have allowed with `maxUnavailable`, which is 0 by default. */
 export function watchReplicas(run: Run): (containers: readonly DockerContainer[]) => Promise<void> {
   const { world, permits, journal } = run;
@@ -91,7 +98,8 @@ export function watchReplicas(run: Run): (containers: readonly DockerContainer[]
         earlier.flatMap((each) => (appOf(each) === path ? [each.labels[labelKeys.replica]] : [])),
       );
       const isRaised = changesWithin(numbers.size < wanted ? CRASH_MS : 0) > 1;
-      if (left < wanted - allowed && !isRaised && !mayBeDown(run, path, sinceMs))
+      const isShort = left < wanted - allowed && !isRaised;
+      if (isShort && !(await isBeingDeleted(run, stack, app)) && !mayBeDown(run, path, sinceMs))
         journal.fail(
           'visitors are served',
           'too few replicas are available',
