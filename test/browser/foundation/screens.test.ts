@@ -804,7 +804,7 @@ it('sets the default memory reservation of the mesh and of a stack', async () =>
   mesh.world.do({ kind: 'stack.put', stack: 'modest' });
   const { page, visit } = await openSignedIn();
   for (const [screen, name, size, shown] of [
-    ['stacks', 'Defaults for stacks', '96m', '96m'],
+    ['stacks', 'Defaults for stacks', '96m', '96 MiB'],
     ['stacks/modest/settings', 'Stack', '24m', '24 MiB'],
   ] as const) {
     await visit(screen);
