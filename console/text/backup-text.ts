@@ -29,6 +29,7 @@ const texts = {
   'cause.fork': { en: 'For a fork', zh: '用于分叉' },
   'cause.upload': { en: 'Uploaded', zh: '已上传' },
   complete: { en: 'Complete', zh: '完整' },
+  damaged: { en: 'Damaged', zh: '已损坏' },
   partial: { en: 'Partial', zh: '不完整' },
   proven: { en: 'Proven', zh: '已验证' },
   otherMesh: { en: 'From another mesh', zh: '来自其他网格' },

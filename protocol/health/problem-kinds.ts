@@ -20,6 +20,7 @@ export const problemKinds = {
   'archive.gap': 'warning',
   'backup.check-failed': 'warning',
   'backup.damaged': 'critical',
+  'backup.data-lost': 'warning',
   'backup.overdue': 'warning',
   'backup.prune-failed': 'warning',
   'backup.unreachable': 'warning',

@@ -26,6 +26,9 @@ export const backingUp = {
     '{reason} Or let backups stop the app, with "shoal volume set --backup-mode stop". The mode "live" reads the files while the app writes.',
   'backing-up.no-container':
     'No running container mounts the volume, so the command did not run. Start the app, or back up without a command.',
+  'backing-up.data-lost': 'Some of its data is lost, because no host has an intact copy. Use another backup.',
+  'backing-up.only-off-site': 'The mesh has lost some of its data. Restores use the off-site copy.',
+  'backing-up.lost-in-mesh': 'The mesh has lost data of {count} {count|backup|backups}, such as {ids}',
   'backing-up.not-in-place': 'The volume could not be stored in {names}.',
   'backing-up.database-switched': 'The database was switched to other data during the backup. Take another backup.',
   'backing-up.definition-too-large':

@@ -54,6 +54,7 @@ export const problems = {
   'problems.fix-and-push': 'Correct what the error names, and push a new commit',
   'problems.fix-app': 'Correct what the output of the app names, or roll back to a version that worked',
   'problems.fix-target': 'Make the backup target reachable, or correct its address and keys',
+  'problems.replace-backup': 'Check the disks of the hosts, take a new backup, and then delete the affected ones',
   'problems.fix-backup': 'Correct what the error names, and take a backup',
   'problems.start-host': 'Start the host, or repair its network. It rejoins by itself, with its data',
   'problems.use-port': 'Change the port of the route to {ports}, and deploy again',

@@ -3,6 +3,7 @@ import { intentOf, rollsOut, Turn } from './actions/action.ts';
 import { deployCompose, pushCommit } from './actions/sources.ts';
 import { checkExport } from './checks/exports.ts';
 import { checkCollection } from './checks/images.ts';
+import { readMeshBackups } from './checks/mesh-backups.ts';
 import { restoreBackups } from './checks/restores.ts';
 import { doubtsOfSettledMesh, statedReleases } from './checks/settled.ts';
 import type { Visitors } from './checks/visitors.ts';
@@ -31,7 +32,9 @@ export async function heal(run: Run, visitors: Visitors): Promise<boolean> {
   await startLateStopped(run);
   for (const [invariant, doubtOf] of Object.entries(doubtsOfSettledMesh))
     await run.eventually(invariant, CONVERGE_MS, () => doubtOf(run, visitors));
-  if (!(await undeleteStacks(run)) || !(await checkCollection(run)) || !(await restoreBackups(run, 3))) return false;
+  if (!(await undeleteStacks(run)) || !(await checkCollection(run))) return false;
+  await readMeshBackups(run);
+  if (!(await restoreBackups(run, 3))) return false;
   for (const { name, hasSource, git, fork } of await run.admin().list('listStacks'))
     if ((hasSource || git) && !fork && !isTemporary(name) && !(await deployAgain(run, name, git !== undefined)))
       return false;

@@ -21,7 +21,7 @@ export const pastTimeText = (at: string): string => `${at.replace(/\.\d+/, '')} 
 export const lastBackupText = (backup: Backup | undefined): string =>
   backup === undefined
     ? 'never'
-    : `${formatAge(backup.takenAt, Date.now())} ago, in ${backup.places.join(' and ')} (${backup.id}${backup.state === 'partial' ? ', partial' : ''})`;
+    : `${formatAge(backup.takenAt, Date.now())} ago, in ${backup.places.join(' and ')} (${backup.id}${backup.state === 'complete' ? '' : `, ${backup.state}`})`;
 
 export const scheduleText = ({ expression, timeZone = 'UTC' }: Schedule): string => `${expression} (${timeZone})`;
 

@@ -7,7 +7,7 @@ import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { type Row, RowsRefusedError } from '../../foundation/catalog/draft-rows.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { MeshKey } from '../../foundation/keys/key-ring.ts';
-import type { PrivateBlobs } from '../../images/blobs/private-blobs.ts';
+import type { BlobsServices } from '../../images/blobs/index.ts';
 import type { VolumesModuleDeps, VolumesServices } from '../../storage/volumes/index.ts';
 import type { DatabasesServices } from '../databases/index.ts';
 import type { Places } from './places/place.ts';
@@ -22,6 +22,7 @@ const WRITES_MAX = 8;
 export type BackupsModuleDeps = VolumesModuleDeps &
   VolumesServices &
   HostsServices &
+  BlobsServices &
   DatabasesServices &
   AccessServices & {
     readonly places: Places;
@@ -29,7 +30,6 @@ export type BackupsModuleDeps = VolumesModuleDeps &
     readonly meshId: MeshId;
     readonly disk: { flushed(): Promise<void> };
     readonly rotatedKeys: () => readonly MeshKey[];
-    readonly privateBlobs: PrivateBlobs;
   };
 
 export type BackupsDeps = BackupsModuleDeps & { readonly records: CatalogView };

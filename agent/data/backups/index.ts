@@ -2,6 +2,7 @@ import { IN_MESH } from '../../../protocol/schemas/data/backups/stored-data.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { valuesUnder } from '../../foundation/catalog/core/values-under.ts';
 import { commandCheck, commandHandler, commandPreparation } from '../../foundation/catalog/extension-points.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import { checkResumed } from '../../foundation/hosts/core/outside-pause.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
@@ -12,6 +13,7 @@ import { backupCommandDefinitions } from './commands.ts';
 import { listBackupsFor } from './core/list-backups.ts';
 import { isOffSite } from './core/places.ts';
 import type { BackupsDeps, BackupsModuleDeps } from './deps.ts';
+import { lostDataCheck, markLostData } from './mark-lost-data.ts';
 import { backupDeletionRecords } from './records.ts';
 import { backupRoutes } from './routes.ts';
 import { scheduleOf } from './schedules/core/schedules.ts';
@@ -29,6 +31,7 @@ export const backupsModule = {
     authorizeCommand: commandPreparation,
     addMeshId: commandHandler('backup.delete'),
     imageUses,
+    problemCheck,
   },
 };
 
@@ -39,11 +42,13 @@ export function createBackupsModule(base: BackupsModuleDeps) {
   serveCopyTasks(deps);
   applyDeletions(deps);
   followTransfers(deps);
+  markLostData(deps);
 
   const list: BackupsApi['backups']['list'] = (filter, viewer) =>
     listBackupsFor(records, filter, viewer, { meshId, holdersOf: (record) => deps.places.holdersOf(record) });
   const adds: Implementations<typeof backupsModule.adds> = {
     backUp: defineBackup(deps),
+    problemCheck: lostDataCheck(deps),
     meshResumed: ({ stack, places = scheduleOf(records, stack).places }) => {
       if (places.some(isOffSite)) checkResumed(records);
     },

@@ -70,6 +70,10 @@ export function followTransfers(deps: BackupsDeps): void {
     keys: () => new Set(catalog.keys(backupRecords.prefix()).map(stackIn)),
     stewardKey: stewardKeyOf,
     requires: ['synced', 'majority'],
-    reconcile: (stack) => storeEach(deps, records.list(backupRecords.prefix(stack)), writesOf, stewardKeyOf(stack)),
+    async reconcile(stack) {
+      // With the record as its steward key, the write is a follow-up. So it never brings back a backup whose data another member has deleted.
+      const outdated = records.list(backupRecords.prefix(stack)).filter((each) => writesOf(each).length > 0);
+      await Promise.all(outdated.map((each) => storeEach(deps, [each], writesOf, each.key)));
+    },
   });
 }

@@ -66,6 +66,7 @@ export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
   'archive.gap': showDatabase,
   'backup.check-failed': showTarget,
   'backup.damaged': showTarget,
+  'backup.data-lost': ({ stack }) => ({ operation: 'createBackup', body: stack ? { stack } : {} }),
   'backup.overdue': ({ stack }) => ({ operation: 'createBackup', body: stack ? { stack } : {} }),
   'backup.prune-failed': showTarget,
   'backup.unreachable': showTarget,
@@ -138,6 +139,7 @@ export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
 const adviceByKind: Readonly<Partial<Record<ProblemKind, Message>>> = {
   'app.crash-loop': msg('problems.fix-app'),
   'backup.check-failed': msg('problems.fix-target'),
+  'backup.data-lost': msg('problems.replace-backup'),
   'backup.overdue': msg('problems.fix-backup'),
   'backup.prune-failed': msg('problems.fix-target'),
   'backup.unreachable': msg('problems.fix-target'),

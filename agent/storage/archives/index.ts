@@ -17,6 +17,7 @@ import { seedCommands } from './commands.ts';
 import { backupRecords, fileListRecords, meshBackupRecords, seedRecords, walPieceRecords } from './records.ts';
 import { deleteStrayLists, type ReleaseFilesDeps, releaseFiles } from './release-files.ts';
 import { seedRoutes } from './routes.ts';
+import { scrubArchives } from './scrub-archives.ts';
 import { Seeds, type SeedsDeps } from './seeds.ts';
 
 export const archivesModule = {
@@ -42,6 +43,7 @@ export function createArchivesModule(deps: ArchivesModuleDeps) {
   const seeds = new Seeds({ ...deps, ...archives });
   releaseFiles(deps);
   deleteStrayLists(deps);
+  scrubArchives(deps, space);
   deps.volumeTasks.serve(copyTask, (task) => seeds.copy(task));
   const adds: Implementations<typeof archivesModule.adds> = {
     keptBlobs: () => space.kept(),

@@ -3,6 +3,7 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Controllers } from '../../foundation/lib/controllers/controller.ts';
+import { restoreRecord } from '../../workloads/apps/records.ts';
 import type { ArchiveSpaceDeps } from './archive-space.ts';
 import { dropListWrites } from './core/drop-writes.ts';
 import { digestOfFile } from './core/file-lists.ts';
@@ -12,7 +13,6 @@ import { fileListRecords } from './records.ts';
 /** Records arrive in any order, so a blob may pass from a deleted list to one that this member is about to get. */
 const SETTLE_MS = 5_000;
 const LEASED_RETRY_MS = 15_000;
-const ABSENT_MEMBER_MS = 3_600_000;
 
 export interface ReleaseFilesDeps extends ArchiveSpaceDeps, Pick<CatalogServices, 'steward' | 'hasSeenAllWrites'> {
   readonly controllers: Controllers;
@@ -54,8 +54,9 @@ export function deleteStrayLists({ controllers, catalog, steward, clock, hasSeen
     stewardKey: () => fileListRecords.prefix(),
     requires: ['synced'],
     async reconcile(_, signal) {
-      if (expired().length === 0) return undefined;
-      if (!(await hasSeenAllWrites(signal))) return { requeueAfterMs: ABSENT_MEMBER_MS };
+      // So may an old host that a restored mesh waits for.
+      if (expired().length === 0 || records.get(restoreRecord.key())?.isWaiting) return undefined;
+      if (!(await hasSeenAllWrites(signal))) return undefined;
       for (const { id, pages } of expired().map(({ list }) => list)) {
         const count = 1 + Math.max(...pages.map(({ page }) => page));
         await steward.change(fileListRecords.prefix(id), () => dropListWrites({ id, pages: count }));

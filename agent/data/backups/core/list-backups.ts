@@ -6,12 +6,14 @@ import {
   type BackupFailure,
   type BackupRecord,
 } from '../../../../protocol/schemas/data/backups/backup.ts';
+import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 import { provenAtOf } from '../drills/core/results.ts';
 import { backupsOf, finishedBackups, forItsTeam, meshBackups } from './backups.ts';
 import { lossesOf } from './last-with-data.ts';
+import { lostAtOf, lostPartsOf } from './lost-data.ts';
 import { describeOmitted } from './omitted.ts';
 import { hasSameOwner } from './owners.ts';
 import { type AnyBackup, backupFailure, isOffSite, sumOf, withFailures } from './places.ts';
@@ -75,7 +77,8 @@ export function listBackupsFor(
 function withoutTargetErrors(item: Backup): Backup {
   const isOffsite = item.places.some(isOffSite) || item.isOfMeshBackup;
   const hide = (failure: BackupFailure) => backupFailure(failure.kind, failure, msg('offsite.ask-admin'));
-  return { ...item, failed: item.failed.map((each) => (isOffsite || each.kind === 'place' ? hide(each) : each)) };
+  const mayNameTarget = ({ kind, name }: BackupFailure) => (kind === 'place' ? name !== IN_MESH : isOffsite);
+  return { ...item, failed: item.failed.map((each) => (mayNameTarget(each) ? hide(each) : each)) };
 }
 
 /** The records also say where the data is, with its keys. So only the fields of the API's schema are copied. */
@@ -89,10 +92,17 @@ function describe(record: AnyBackup, stacks: readonly BackupRecord[]): Omit<Back
   ];
   const hostPaths = isOfStack ? [] : record.hostPaths;
   const data = [volumes, hostPaths, isOfStack && record.isOfMeshBackup ? [] : (record.definition ?? [])].flat();
-  const { failed } = withFailures(record, isOfStack ? [] : stacks.flatMap((each) => each.failed));
+  const lost = [...new Set([record, ...stacks])].flatMap(lostPartsOf);
+  const isOnlyOffSite = lost.length === 0 && lostAtOf(record, ...stacks) !== undefined;
+  const { failed } = withFailures(record, [
+    ...(isOfStack ? [] : stacks.flatMap((each) => each.failed)),
+    ...new Map(lost.map((each) => [`${each.stack}/${each.name}`, each])).values(),
+    ...(isOnlyOffSite ? [backupFailure('place', { name: IN_MESH }, msg('backing-up.only-off-site'))] : []),
+  ]);
+  const state = failed.length > 0 ? 'partial' : 'complete';
   return {
     ...fieldsOf(Backup, record),
-    state: failed.length > 0 ? 'partial' : 'complete',
+    state: lost.length > 0 ? 'damaged' : state,
     failed,
     leftOut: stacks.flatMap(({ leftOut }) => leftOut).slice(0, limits.backupVolumes),
     ...(isOfStack && record.omitted && { notices: describeOmitted(record) }),

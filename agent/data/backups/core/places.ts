@@ -45,7 +45,8 @@ const contentsOf = (record: AnyBackup): StoredData[] => ('volumes' in record ? r
 export const storedDataOf = (record: AnyBackup): StoredData[] =>
   [contentsOf(record), record.definition ?? [], record.manifest ?? []].flat();
 
-function mapRefs<T extends AnyBackup>(record: T, map: (refs: DataRef[]) => DataRef[]): T {
+/** Changes the references of all data in a record. A volume or host path without any is left out. */
+export function mapRefs<T extends AnyBackup>(record: T, map: (refs: DataRef[]) => DataRef[]): T {
   const change = (data: StoredData) => ({ ...data, refs: map(data.refs) });
   const { definition, manifest } = record;
   return {

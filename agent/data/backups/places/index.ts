@@ -1,6 +1,6 @@
 import { isAborted, ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import { type DataRef, IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { blobsOfBackup } from '../../../storage/archives/core/archives-of.ts';
@@ -45,7 +45,7 @@ export function createPlacesModule(deps: PlacesDeps): { services: PlacesServices
     },
     async firstOf({ refs }, use) {
       const failures = new Map<string, ShoalError>();
-      for (const ref of refs.toSorted((a, b) => Number(b.place === IN_MESH) - Number(a.place === IN_MESH))) {
+      for (const ref of refs.toSorted((a, b) => rankOf(a) - rankOf(b))) {
         try {
           return await use(get(ref.place), ref);
         } catch (error) {
@@ -60,6 +60,12 @@ export function createPlacesModule(deps: PlacesDeps): { services: PlacesServices
     },
   };
   return { services: { places } };
+}
+
+/** The mesh is read first, unless it has lost some of the data. */
+function rankOf({ place, lostAt }: DataRef): number {
+  if (lostAt !== undefined) return 2;
+  return place === IN_MESH ? 0 : 1;
 }
 
 /** Checks whether every other place would fail in the same way. */

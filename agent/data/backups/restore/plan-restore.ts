@@ -15,7 +15,7 @@ import { readDefinition } from '../definition.ts';
 import type { RestoreOptions } from './api.ts';
 import type { SavedStack } from './core/saved-stack.ts';
 import {
-  candidatesOf,
+  intactCandidatesOf,
   imageCommandsOf,
   reportLacking,
   reportLosses,
@@ -74,7 +74,8 @@ function checkOptions(request: RestoreRequest): void {
 /** Returns the backup that a request means, with only the place that it names. @throws ShoalError not-found */
 function chooseBackup({ records }: RestoreDeps, stack: string, request: RestoreOptions, context: PlanContext) {
   const { backup: id, place } = request;
-  const candidates = id ? [] : candidatesOf(records, backupsOf(records, stack, context.actor), request);
+  const all = id ? [] : backupsOf(records, stack, context.actor);
+  const { candidates, passedOver } = intactCandidatesOf(records, all, request);
   const found = id ? findBackup(records, { stack, id }, context.actor) : candidates[0];
   if (found === undefined || (place && !found.places.includes(place)))
     throw new ShoalError('not-found', msg('restores.not-found', { stack }));
@@ -92,7 +93,7 @@ function chooseBackup({ records }: RestoreDeps, stack: string, request: RestoreO
     volumes: found.volumes.map(narrow),
     ...(found.definition && { definition: narrow(found.definition) }),
   };
-  return { backup, candidates };
+  return { backup, candidates, passedOver };
 }
 
 /** Reads the backup that a request means. @throws ShoalError not-found, and the errors of places */
@@ -103,7 +104,7 @@ async function openBackup(
   context: PlanContext,
 ): Promise<SavedStack> {
   const { records } = deps;
-  const { backup, candidates } = chooseBackup(deps, stack, request, context);
+  const { backup, candidates, passedOver } = chooseBackup(deps, stack, request, context);
   const old = backup.definition && (await readDefinition(deps, backup, context.signal));
   const saved = await withReplays(deps, selectSaved(records, backup, old, request), request, context.signal);
   // The fork of a table restore has the same mark, and only one database.
@@ -111,6 +112,7 @@ async function openBackup(
   const notices = [
     ...(isDrill ? reportUnprovable(saved, request) : reportLacking(records, saved, request)),
     ...(request.at || request.as ? [] : reportLosses(saved, candidates)),
+    ...(passedOver ? [notice('warning', msg('restores.passed-over', { damaged: passedOver, backup: backup.id }))] : []),
     ...reportLostLinks(records, saved, request),
     ...(await reportDeniedImages(deps, saved, request, context)),
     ...(request.into && saved.volumes.length !== 1 ? [notice('error', msg('restores.into-needs-one'))] : []),

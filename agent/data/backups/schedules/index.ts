@@ -22,6 +22,7 @@ import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { leftOutOf } from '../core/coverage.ts';
+import { withoutLostData } from '../core/lost-data.ts';
 import { backupOperation } from '../core/operations.ts';
 import { drillResultsOf, nextDrillMs } from '../drills/core/results.ts';
 import { drillRecords } from '../drills/records.ts';
@@ -96,8 +97,8 @@ function describeSchedule(deps: SchedulesDeps, stack: string | undefined): Backu
 export function createSchedulesModule(base: Omit<SchedulesDeps, 'records'>) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const { records, catalog } = deps;
-  const byVolume = new RecordIndex(catalog, backupRecords.prefix(), ({ volumes, cause }) =>
-    cause === 'upload' ? [] : volumes.map(({ stack, name }) => `${stack}/${name}`),
+  const byVolume = new RecordIndex(catalog, backupRecords.prefix(), (record) =>
+    record.cause === 'upload' ? [] : withoutLostData(record).volumes.map(({ stack, name }) => `${stack}/${name}`),
   );
   runSchedules(deps);
   const backupSchedules: SchedulesApi['backupSchedules'] = {

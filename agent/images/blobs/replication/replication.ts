@@ -184,6 +184,20 @@ export class Replication {
     return new Map(found.map(({ digest, sizeBytes }) => [digest, sizeBytes]));
   }
 
+  /** Asks every member, and returns the blobs that none has. Returns undefined if one does not respond. */
+  async absentFromAll(digests: readonly Digest[], signal: AbortSignal): Promise<ReadonlySet<Digest> | undefined> {
+    const { calls, peers } = this.#deps;
+    const absent = new Set(digests);
+    for (const hostId of peers.members()) {
+      for (const batch of chunks([...absent], LOCATED_MAX)) {
+        const response = await calls.tryCall(hostId, touchCall, { digests: batch, isPromise: false }, { signal });
+        if (response === undefined) return undefined;
+        for (const digest of response.held) absent.delete(digest);
+      }
+    }
+    return absent;
+  }
+
   /** Protects a local blob from a sweep that is already running, because a client was just informed that the blob exists. */
   leaseBriefly(digest: Digest): void {
     this.#leases.lease(digest, BRIEF_LEASE_MS);

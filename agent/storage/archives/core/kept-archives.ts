@@ -1,5 +1,6 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { BackupOrigin } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { FileListRef } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { BlobClaim } from '../../../../protocol/schemas/images/image.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
@@ -49,13 +50,16 @@ function expiryMsOf(view: CatalogView, { operationId, at }: Pick<BlobClaim, 'ope
   return operation.finishedAt === undefined ? Infinity : Date.parse(operation.finishedAt) + AFTER_OPERATION_MS;
 }
 
+/** Returns the file lists that backups refer to. */
+export const recordedLists = (view: CatalogView): FileListRef[] =>
+  fileListsIn(view.list(backupRecords.prefix()).flatMap(({ value }) => value.volumes));
+
 /**
- * Returns the file lists that no backup refers to, each with the time until which its blobs stay. They stay while its operation runs.
+ * Returns the file lists that no backup refers to, each with the time from which it may be deleted. It stays while its operation runs.
  * The latest list of a series stays for another day, so that the next backup sends only what that one lacks.
  */
 export function unrecordedLists(view: CatalogView): { list: FileList; untilMs: number }[] {
-  const volumes = view.list(backupRecords.prefix()).flatMap(({ value }) => value.volumes);
-  const recorded = new Set(fileListsIn(volumes).map(({ id }) => id));
+  const recorded = new Set(recordedLists(view).map(({ id }) => id));
   const all = fileLists(view);
   const latest = new Map(all.map((list) => [list.series, list]));
   return all
@@ -93,7 +97,9 @@ export function keptArchives(view: CatalogView, nowMs: number) {
   for (const { digest, claim } of view.list(hiddenBlobRecords.prefix()).map(({ value }) => value))
     if (claim && !archives.has(digest) && nowMs < expiryMsOf(view, claim))
       keep([{ digest, storedBytes: claim.sizeBytes }], ofStack(claim.stack, claim.isBudgeted));
-  const claimed = unrecordedLists(view).filter(({ untilMs }) => nowMs < untilMs);
-  for (const { list } of claimed) keep(blobsOfFiles(filesOf(list)), ofStack(list.claim.stack, list.claim.isBudgeted));
-  return { archives, hasClaims: archives.size > recorded || claimed.length > 0 };
+  const hasClaims = archives.size > recorded;
+  // Even an expired list keeps its blobs until it is deleted, because a member that is cut off may have recorded its backup.
+  for (const { list } of unrecordedLists(view))
+    keep(blobsOfFiles(filesOf(list)), ofStack(list.claim.stack, list.claim.isBudgeted));
+  return { archives, hasClaims };
 }

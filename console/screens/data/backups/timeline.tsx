@@ -174,9 +174,11 @@ const columnsOf = (scope: Scope, all: readonly Backup[]): readonly Column<Backup
   },
 ];
 
+const tonesByState = { complete: 'ok', partial: 'warn', damaged: 'bad' } as const;
+
 const Marks = ({ state, provenAt, lastBefore, isOfOtherMesh, isOfMeshBackup }: Backup) => (
   <div class="row">
-    <Status tone={state === 'complete' ? 'ok' : 'warn'}>{text(state)}</Status>
+    <Status tone={tonesByState[state]}>{text(state)}</Status>
     {provenAt && (
       <Status tone="ok" title={timeOf(provenAt)}>
         {text('proven')}

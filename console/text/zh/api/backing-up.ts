@@ -23,6 +23,9 @@ export const backingUp: Record<keyof typeof english, string> = {
   'backing-up.use-stop-or-live':
     '{reason}也可以用 "shoal volume set --backup-mode stop" 让备份停止应用。"live" 模式会在应用写入的同时读取文件。',
   'backing-up.no-container': '没有运行中的容器挂载该卷，因此命令未运行。请启动应用，或不带命令进行备份。',
+  'backing-up.data-lost': '其部分数据已丢失，因为没有主机保有完好的副本。请使用其他备份。',
+  'backing-up.only-off-site': '网格已丢失其部分数据。恢复时将使用异地副本。',
+  'backing-up.lost-in-mesh': '网格已丢失 {count} 个备份的数据，例如 {ids}',
   'backing-up.not-in-place': '该卷未能存入 {names}。',
   'backing-up.database-switched': '数据库在备份期间切换到了其他数据。请重新备份。',
   'backing-up.definition-too-large': '此备份中堆栈“{stack}”的记录超过了 {max}。请只恢复它的数据。',

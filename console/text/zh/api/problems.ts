@@ -48,6 +48,7 @@ export const problems: Record<keyof typeof english, string> = {
   'problems.fix-and-push': '请修正错误中指出的问题，然后推送新的提交',
   'problems.fix-app': '请修正应用输出中指出的问题，或回滚到正常的版本',
   'problems.fix-target': '请恢复备份目标的连接，或更正其地址和密钥',
+  'problems.replace-backup': '请检查主机的磁盘，创建新备份，然后删除受影响的备份',
   'problems.fix-backup': '请修正错误中指出的问题，然后创建备份',
   'problems.start-host': '请启动该主机或修复其网络。它会带着数据自动重新加入',
   'problems.use-port': '请将路由的端口改为 {ports}，然后重新部署',

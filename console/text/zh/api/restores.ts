@@ -5,6 +5,8 @@ export const restores = {
   'restores.empty': '这些卷在备份中是空的：{names}。',
   'restores.separate': '这些卷与其他卷不是在同一时刻复制的：{names}。',
   'restores.live': '读取这些卷时没有暂停应用，其中的数据库可能无法使用：{names}。',
+  'restores.data-lost': '备份 {backup} 已丢失 {names} 的数据。请选择其他备份，或用 --skip 排除这些数据。',
+  'restores.passed-over': '备份 {damaged} 已损坏，因此此次恢复使用 {backup}。',
   'restores.flawed': '备份这些卷时出现错误，其数据可能不完整：{names}。查看错误：shoal backup show {backup}',
   'restores.links-left-out':
     '这些数据库已被删除、在回收站中或现属于其他团队，应用不会关联到它们：{names}。请用 shoal db link 关联其他数据库。',

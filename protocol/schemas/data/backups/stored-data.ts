@@ -61,10 +61,13 @@ const snapshot = {
   diskBytes: Type.Optional(Bytes),
 };
 
+/** When the mesh found that no member has all of this data. */
+const lostAt = Type.Optional(Timestamp);
+
 /** Where one volume or one file of a backup is, in one place. In the mesh, only volumes are snapshots. The API never returns it. */
 export const DataRef = Type.Union([
-  Type.Object({ place: Type.Literal(IN_MESH), ...StoredArchive.properties }),
-  Type.Object({ place: Name, ...snapshot, fileList: Type.Optional(FileListRef) }),
+  Type.Object({ place: Type.Literal(IN_MESH), ...StoredArchive.properties, lostAt }),
+  Type.Object({ place: Name, ...snapshot, fileList: Type.Optional(FileListRef), lostAt }),
 ]);
 export type DataRef = Type.Static<typeof DataRef>;
 export type SnapshotRef = Extract<DataRef, { snapshotId: string }>;

@@ -22,6 +22,8 @@ export const FIRST_ROW = 'first-row';
 /** Remembers the acknowledged rows, and what users have done to them. */
 export class Ledger {
   allowed: Allowed = {};
+  /** The files of each manual backup in the mesh that no user has deleted, by its id. */
+  readonly backups = new Map<string, ReadonlyMap<string, string>>();
   #rows: Row[] = [];
   /** By app, the sides that wrote a row or changed its data in another way. */
   readonly #changes = new Map<string, Set<SideName>>([[APP, new Set()]]);

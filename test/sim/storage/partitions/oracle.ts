@@ -4,6 +4,7 @@
  * 1. If only one side changed data, its rows are served.
  * 2. Each acknowledged row is served, is in a copy that a problem names, or was deleted by a user's command.
  * 3. Every database runs the volume, version and number of replicas that it shows.
+ * 4. Every listed backup in the mesh can be read. One that a user took has the files of that time, and stays until a user deletes it.
  *
  * The checks read only the API and Docker.
  */
@@ -11,6 +12,7 @@
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
 import { testImage } from '../../images/registry/image-scenario.ts';
+import { faultsOfBackups } from './backups.ts';
 import type { Ledger } from './ledger.ts';
 import { serversOf, VERSION_FILE } from './servers.ts';
 import { onStack, READER } from './stack.ts';
@@ -28,7 +30,7 @@ export async function faultsOf(user: User, ledger: Ledger): Promise<string[]> {
     faults.push(...(await faultsOfRows(user, ledger, app, own, await rowsInNamedCopies(user, volumes))));
   }
   for (const database of databases) faults.push(...(await faultsOfDatabase(user, database, volumes)));
-  return faults;
+  return [...faults, ...(await faultsOfBackups(user, ledger))];
 }
 
 /** The replicas of a database have the volumes `NAME`, `NAME@1` and `NAME@2`. Any other app has a volume of its own name. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert';
 import { REPOSITORY } from '../../../mixed/test-app.ts';
+import { backUp, takeScheduledBackups } from './backups.ts';
 import { FIRST_ROW, type Ledger } from './ledger.ts';
 import { type Side, sidesOf, spareHostsOf } from './placement.ts';
 import type { Run } from './runs.ts';
@@ -90,6 +91,8 @@ export async function setUp(run: Run, users: readonly User[], ledger: Ledger): P
     await user.require('putBackupTarget', { params: { name: 'main' }, body: world.backupTarget });
     await user.require('createBackup', { body: { stack: STACK, places: ['main'] } });
   }
+  if (sideThatNeeds('scheduled backups')) await takeScheduledBackups(user);
+  if (sideThatNeeds('backup in the mesh')) assert.equal(await backUp(user, subject, ledger), 'done');
   if (sideThatNeeds('second version')) {
     const request = { params: onStack, body: composeRequestOf(subject, 'second') };
     if (subject === 'app') await user.require('deployStack', request);

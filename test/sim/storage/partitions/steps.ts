@@ -3,6 +3,7 @@
  * against each of the `dataSteps`, on the other side. A step says what it needs, so that few runs end in a refusal.
  */
 import { MiB } from '../../../mixed/test-app.ts';
+import { backUp, keepBackups, meshBackupsOf } from './backups.ts';
 import { type Allowed, FIRST_ROW, type Ledger } from './ledger.ts';
 import { type Side, spareHostsOf } from './placement.ts';
 import {
@@ -34,6 +35,8 @@ export type Need =
   | 'upgrade'
   | 'old copy'
   | 'backup'
+  | 'backup in the mesh'
+  | 'scheduled backups'
   | 'standby'
   | 'high availability'
   | 'bin';
@@ -111,6 +114,22 @@ const allowing =
 
 const writeRows = async ({ writeRow }: Turn): Promise<Outcome> => ((await writeRow(30_000)) ? 'done' : 'refused');
 
+const resetVolume = replacing(async (turn) => {
+  const to = turn.side.dataHost ?? turn.user.host;
+  return turn.user.run('resetVolume', { params: await onVolume(turn), body: { to } });
+});
+
+/** Deletes the backups that this side knows, and waits until its hosts have freed their files. */
+async function removeBackups({ user, ledger }: Turn): Promise<Outcome> {
+  let outcome: Outcome = 'refused';
+  for (const { id } of await meshBackupsOf(user)) {
+    outcome = await user.run('deleteBackup', { params: { backup: id } });
+    if (outcome !== 'refused') ledger.backups.delete(id);
+  }
+  await waitFor(user, HOUR_MS);
+  return outcome;
+}
+
 const scale = ({ user }: Turn, replicas: number) =>
   user.run('scale', { params: { ...onApp, cluster: 'default' }, body: { replicas } }, BRIEFLY_MS);
 
@@ -167,12 +186,16 @@ export const dataSteps = {
       return turn.user.run('moveVolume', { params: await onVolume(turn), body: { to } });
     }),
   },
-  reset: {
+  reset: { excludes: ['high availability'], run: resetVolume },
+  backup: {
+    needs: ['backup in the mesh'],
     excludes: ['high availability'],
-    run: replacing(async (turn) => {
-      const to = turn.side.dataHost ?? turn.user.host;
-      return turn.user.run('resetVolume', { params: await onVolume(turn), body: { to } });
-    }),
+    isReaction: true,
+    async run(turn) {
+      // A side without the data needs a copy of its own. Its backup still starts from the same files.
+      const prepared = await (hasData(turn.side) ? writeRows(turn) : resetVolume(turn));
+      return prepared === 'done' ? backUp(turn.user, turn.subject, turn.ledger) : prepared;
+    },
   },
   restore: {
     needs: ['backup'],
@@ -313,6 +336,8 @@ const otherSteps = {
     run: async (turn) => turn.user.run('deleteOldCopy', { params: await onOldCopy(turn) }),
   },
   'old-copy-expires': { needs: ['old copy'], run: ({ user }) => waitFor(user, DAY_MS + HOUR_MS) },
+  'backup-rm': { needs: ['backup in the mesh'], run: removeBackups },
+  'backups-expire': { needs: ['scheduled backups'], run: ({ user }) => keepBackups(user, 1), thenWaitsMs: DAY_MS },
   'ttl-expires': { needs: ['time to live'], opposite: turnOffTtl, run: ({ user }) => waitFor(user, 2 * TTL_MS) },
   'ttl-off': { needs: ['time to live'], run: turnOffTtl, thenWaitsMs: 2 * TTL_MS },
   'bin-empties': { needs: ['bin'], opposite: undelete, run: ({ user }) => waitFor(user, 15 * DAY_MS) },

@@ -65,6 +65,12 @@ export class User {
     return body.items;
   }
 
+  /** Returns a volume of a backup as a .tar.gz file, or why that has failed. */
+  async download(request: ApiRequest<'downloadBackupFile'>): Promise<Uint8Array | string> {
+    const { status, body, file } = await this.#send('downloadBackupFile', request);
+    return file ?? `${status} ${body?.detail}`;
+  }
+
   /** Sends a command, and waits for its operation if it starts one. */
   async run<N extends RouteName>(name: N, request: ApiRequest<N>, patienceMs = PATIENCE_MS): Promise<Outcome> {
     const started = await this.#start(name, request);
@@ -118,8 +124,8 @@ export class User {
       authorization: `Bearer ${this.world.adminToken}`,
       ...(body !== undefined && { 'content-type': upload ? 'application/gzip' : 'application/json' }),
     };
-    const { status = 504, text = '' } = (await this.world.send(this.host, { method, path, headers, body })) ?? {};
-    return { status, body: text === '' ? undefined : JSON.parse(text) };
+    const { status = 504, text = '', file } = (await this.world.send(this.host, { method, path, headers, body })) ?? {};
+    return { status, file, body: text === '' ? undefined : JSON.parse(text) };
   }
 }
 

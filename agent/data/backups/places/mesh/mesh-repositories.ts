@@ -25,7 +25,7 @@ import {
   readFileList,
   typeOfFile,
 } from '../../../../storage/archives/core/file-lists.ts';
-import { unrecordedLists } from '../../../../storage/archives/core/kept-archives.ts';
+import { recordedLists, unrecordedLists } from '../../../../storage/archives/core/kept-archives.ts';
 import type { PlacesDeps } from '../deps.ts';
 import type { PutOptions, PutOwner } from '../place.ts';
 import type { BackupRequest, Repository, ServedFiles } from '../restic/restic.ts';
@@ -127,6 +127,8 @@ export class MeshRepositories implements Repositories {
     );
     const paid = filesOf(lists.findLast(({ id }) => !unrecorded.has(id)) ?? { pages: [] });
     const previous = lists.at(-1);
+    // Only a record says how many pages a list has. If one is missing here, restic's index names packs that the new list lacks.
+    const isWhole = recordedLists(this.#records).some((ref) => ref.id === previous?.id && readFileList(this.#records, ref));
     const wanted = [...filesOf(previous ?? { pages: [] })].filter(([name]) => typeOfFile(name) !== 'snapshots');
     const found = await meshBlobs.replication.find(
       wanted.map(([name]) => digestOfFile(name)),
@@ -135,7 +137,7 @@ export class MeshRepositories implements Repositories {
     const base = new Map(wanted.filter(([name]) => found.has(digestOfFile(name))));
     const types = new Set(base.keys().map(typeOfFile));
     if (!types.has('config') || !types.has('keys')) return { base: new Map<string, number>(), paid };
-    return { previous, base, paid, hasIndex: previous?.isComplete && base.size === wanted.length };
+    return { previous, base, paid, hasIndex: isWhole && base.size === wanted.length };
   }
 
   /** The snapshot is complete without it, so it may lack the space to rewrite packs. */

@@ -19,6 +19,7 @@ import { readApp } from '../../../../workloads/apps/core/apps.ts';
 import { isInBin } from '../../../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { lossesOf } from '../../core/last-with-data.ts';
+import { isLostEverywhere, lostPartsOf } from '../../core/lost-data.ts';
 import { describeOmitted } from '../../core/omitted.ts';
 import { hasSameOwner } from '../../core/owners.ts';
 import { isSameTeam } from './start-restore.ts';
@@ -43,7 +44,7 @@ export interface SavedStack {
 const nameOf = ({ stack, name }: Named): string => (name.startsWith('/') ? name : `${stack}/${name}`);
 
 /** Lists the backups that a request without an id can mean, best first. Those that Shoal took for its own needs do not count. */
-export function candidatesOf(
+function candidatesOf(
   view: CatalogView,
   all: readonly BackupRecord[],
   { at, place, only }: RestoreRequest,
@@ -65,6 +66,15 @@ export function candidatesOf(
   const { stack = '', stackCreatedAt } = filled[0] ?? {};
   const isRemoved = view.list(appRecords.prefix(stack)).length === 0;
   return isRemoved ? prefer(filled, (backup) => backup.deploy && backup.stackCreatedAt === stackCreatedAt) : filled;
+}
+
+/** Like `candidatesOf`, but damaged backups count only if there is no other. `passedOver` is the one that would have been the best. */
+export function intactCandidatesOf(view: CatalogView, all: readonly BackupRecord[], request: RestoreRequest) {
+  const isIntact = (backup: BackupRecord) => lostPartsOf(backup).length === 0;
+  const any = candidatesOf(view, all, request);
+  const intact = candidatesOf(view, all.filter(isIntact), request);
+  if (intact.length === 0) return { candidates: any };
+  return { candidates: intact, passedOver: any[0] === intact[0] ? undefined : any[0]?.id };
 }
 
 /** Reports the volumes that had lost their data before the latest backup. The user must then choose one. */
@@ -123,6 +133,7 @@ export function selectSaved(
   );
   const notices = [
     ...noticeOf('error', unknown, (names) => msg('restores.unknown-parts', { names, backup: backup.id })),
+    ...noticeOf('error', volumes.filter(isLostEverywhere).map(nameOf), (names) => msg('restores.data-lost', { names, backup: backup.id })),
     ...(hasSameOwner(view, backup) ? [] : [notice('warning', msg('restores.other-owner'))]),
     ...noticeOf('warning', [...missing, ...leftOut.map(nameOf)], (names) => msg('restores.left-out', { names })),
     ...describeOmitted(backup).map((detail) => ({ level: 'warning' as const, ...detail })),

@@ -7,7 +7,7 @@ import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { workloadsOf } from '../../../../storage/volumes/core/mounts.ts';
 import { volumeRecords } from '../../../../storage/volumes/records.ts';
 import { stateKeyOf } from '../records.ts';
-import { type ListedBackup, listedBackupsOf } from './retention.ts';
+import { isOfCurrentStack, type ListedBackup, listedBackupsOf } from './retention.ts';
 import { firstTickMs, msOf, scheduleOf } from './schedules.ts';
 
 /** A new stack is often still being set up, or only tried out. */
@@ -34,6 +34,17 @@ function defaultSinceMs(view: CatalogView, stack: string): number {
   return Math.min(...own.map(({ volume }) => msOf(volume.createdAt))) + FIRST_DEFAULT_MS;
 }
 
+/** Returns when a backup was found to have lost data, if no good one is newer and none has been started since. Otherwise Infinity. */
+function unreplacedLossMs(view: CatalogView, stack: string | undefined): number {
+  for (const backup of listedBackupsOf(view, stack)) {
+    const { cause, lostAt, failed, only } = backup;
+    if (cause === 'upload' || (stack !== undefined && !isOfCurrentStack(view, stack, backup))) continue;
+    if (lostAt !== undefined && lostAt > (stateOf(view, stack).startedAt ?? '')) return msOf(lostAt);
+    if (failed.length === 0 && (!only || cause === 'schedule')) break;
+  }
+  return Infinity;
+}
+
 /** Returns when the next backup of a stack or of the mesh is due, or Infinity. */
 export function nextBackupMs(view: CatalogView, stack: string | undefined): number {
   const { isEnabled, isDefault, schedule } = scheduleOf(view, stack);
@@ -42,7 +53,8 @@ export function nextBackupMs(view: CatalogView, stack: string | undefined): numb
   const sinceMs = stack && isDefault && !retryAt ? defaultSinceMs(view, stack) : 0;
   if (sinceMs === Infinity) return Infinity;
   const tickMs = firstTickMs(view, stack, schedule, sinceMs, msOf(startedAt));
-  return retryAt && tickMs < Infinity ? Math.min(tickMs, msOf(retryAt)) : tickMs;
+  if (tickMs === Infinity) return Infinity;
+  return Math.min(tickMs, retryAt ? msOf(retryAt) : Infinity, unreplacedLossMs(view, stack));
 }
 
 /** Records why a due backup is missing. After a few retries, only the schedule's ticks try again. */

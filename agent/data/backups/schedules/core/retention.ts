@@ -9,6 +9,7 @@ import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { deployStateOf, readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { deletablePlaces } from '../../core/deletions.ts';
 import { type DataPoint, lastWithData } from '../../core/last-with-data.ts';
+import { lostAtOf, withoutLostData } from '../../core/lost-data.ts';
 import { type AnyBackup, isOffSite } from '../../core/places.ts';
 import { isBeingRestored } from '../../core/readers.ts';
 import { scheduleKeyOf, stateKeyOf } from '../records.ts';
@@ -21,6 +22,8 @@ export const REMOVED_KEPT_DAYS = 7;
 /** What retention knows about a backup of a stack or of the mesh. */
 export type ListedBackup = AnyBackup &
   Pick<BackupRecord, 'only' | 'deploy' | 'isDefault' | 'stackCreatedAt'> & {
+    /** When the mesh has last found some of its data to be lost. */
+    readonly lostAt?: string | undefined;
     /** Its volumes and host paths that still exist. */
     readonly parts: readonly (Omit<DataPoint, 'createdAt'> & { readonly key: string })[];
   };
@@ -28,13 +31,13 @@ export type ListedBackup = AnyBackup &
 /** Lists the backups of a stack or of the mesh, newest first. The mesh's include the volumes of their stacks. */
 export function listedBackupsOf(view: CatalogView, stack: string | undefined): ListedBackup[] {
   const partsOf = ({ value }: { readonly value: BackupRecord }) =>
-    value.volumes.flatMap((each) =>
+    withoutLostData(value).volumes.flatMap((each) =>
       readVolume(view, each.stack, each.name) ? { ...each, key: `${each.stack}/${each.name}` } : [],
     );
   if (stack !== undefined)
     return view
       .list(backupRecords.prefix(stack))
-      .flatMap((each) => (each.value.isOfMeshBackup ? [] : { ...each.value, parts: partsOf(each) }))
+      .flatMap((each) => (each.value.isOfMeshBackup ? [] : { ...withoutLostData(each.value), lostAt: lostAtOf(each.value), parts: partsOf(each) }))
       .reverse();
   const all = view.list(meshBackupRecords.prefix()).toReversed();
   const byId = Map.groupBy(all.length > 0 ? view.list(backupRecords.prefix()) : [], ({ value }) => value.id);
@@ -44,8 +47,9 @@ export function listedBackupsOf(view: CatalogView, stack: string | undefined): L
     const paths = value.hostPaths
       .map(({ hostName, path, sizeBytes }) => ({ key: `${hostName}:${path}`, sizeBytes, isEmpty: sizeBytes === 0 }))
       .filter(({ key }) => wanted.includes(key));
-    const failed = [...value.failed, ...stacks.flatMap((each) => each.value.failed)];
-    return { ...value, failed, parts: [...stacks.flatMap(partsOf), ...paths] };
+    const records = [value, ...stacks.map((each) => each.value)];
+    const failed = records.flatMap((each) => withoutLostData(each).failed);
+    return { ...value, failed, lostAt: lostAtOf(...records), parts: [...stacks.flatMap(partsOf), ...paths] };
   });
 }
 
@@ -108,7 +112,7 @@ export function expiredBackups(backups: readonly ListedBackup[], keep: Retention
   return all.filter((backup) => !kept.has(backup));
 }
 
-const isOfCurrentStack = (view: CatalogView, stack: string, { stackCreatedAt }: ListedBackup): boolean =>
+export const isOfCurrentStack = (view: CatalogView, stack: string, { stackCreatedAt }: ListedBackup): boolean =>
   stackCreatedAt !== undefined && stackCreatedAt === readStack(view, stack)?.createdAt;
 
 /** Returns the oldest default backup that a stack can do without, if a new one has failed because the disk budget is used up. */

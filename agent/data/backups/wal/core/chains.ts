@@ -15,6 +15,7 @@ import { selectParts } from '../../../../stacks/deploys/core/stack-data.ts';
 import { walPieceRecords } from '../../../../storage/archives/records.ts';
 import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../../../storage/volumes/core/database-owners.ts';
+import { isLostEverywhere } from '../../core/lost-data.ts';
 import type { DatabaseId } from '../../../databases/core/databases.ts';
 import { deployedVersionOf } from '../../../databases/core/databases.ts';
 import { targetRecords } from '../../places/records.ts';
@@ -85,7 +86,7 @@ export function basedChainsOf(
     )
     .flatMap((backup) =>
       backup.volumes.flatMap((volume) =>
-        volume.stack === stack && volume.database && volume.copiedAt && !volume.isLive
+        volume.stack === stack && volume.database && volume.copiedAt && !volume.isLive && !isLostEverywhere(volume)
           ? { backup, volume, takenMs: Date.parse(backup.takenAt), readyMs: Date.parse(volume.copiedAt) }
           : [],
       ),
