@@ -64,22 +64,18 @@ it('a restore passes over a damaged backup and says so, until its pack is back',
   withFirstBackup(async (site, first) => {
     const { mesh, host, files, packOf } = site;
     await mesh.run(1, { kind: 'backup.schedule', ...ofTeam, isEnabled: false });
-    files.set('large', textOfPacks(1));
+    files.set('large', textOfPacks(1)).set('row', 'second');
     const second = await backUp(mesh, ofTeam);
     const plan = (request = {}) => mesh.settle(host.platform.restores.plan('team', request, context));
     const codesOf = async (request = {}) => (await plan(request)).notices.map(({ codedDetail }) => codedDetail?.code);
-    const own = [...site.stored()].filter((digest) => digest !== packOf(first));
-    const [pack = expect.unreachable()] = own.sort((a, b) => sizeOf(b) - sizeOf(a));
-    function sizeOf(digest: Digest): number {
-      return host.layers.stat(digest)?.sizeBytes ?? 0;
-    }
-    const bytes = await mesh.settle(Array.fromAsync(host.services.privateBlobs.read({ digest: pack, sizeBytes: sizeOf(pack) }, signal)));
+    const pack = packOf(second);
+    const bytes = await mesh.settle(host.layers.readPiece(pack, 0));
     await removeEverywhere(site, pack);
     await site.pass(RESYNC_MS);
     expect((await plan()).backup).toBe(first);
     expect(await codesOf()).toContain('restores.passed-over');
     expect(await codesOf({ backup: second })).toContain('restores.data-lost');
-    await mesh.settle(host.services.privateBlobs.writeEncrypted(ReadableStream.from(bytes))).then((blob) => blob[Symbol.dispose]());
+    await mesh.settle(host.layers.write(bytes ?? expect.unreachable()));
     await site.pass(RESYNC_MS);
     expect((await plan()).backup).toBe(second);
     expect(problemsOf(site)).toEqual([]);
@@ -104,7 +100,8 @@ it('a backup whose file list is gone is marked, and its copy in a target stays u
     await putTarget(mesh, host);
     const both = await backUp(mesh, { ...ofTeam, places: ['mesh', 'main'] });
     const key = fileListRecords.key(site.lists().at(-1)?.id ?? '', 0);
-    await mesh.settle(host.services.steward.change(key, () => [{ key, value: undefined }]));
+    const { catalog } = host.services;
+    await mesh.settle(catalog.commit(catalog.draft([{ key, value: undefined }])));
     await site.pass(RESYNC_MS);
     expect(site.list()[0]).toMatchObject({ id: both, state: 'partial', failed: [{ kind: 'place', name: 'mesh' }] });
     expect(problemsOf(site)).toMatchObject([{ kind: 'backup.data-lost' }]);
