@@ -7,7 +7,8 @@ export const restores = {
   'restores.empty': 'These volumes are empty in the backup: {names}.',
   'restores.separate': 'These volumes were not copied at the same instant as the others: {names}.',
   'restores.live': 'These volumes were read without a pause, so a database in them may be unusable: {names}.',
-  'restores.data-lost': 'Backup {backup} has lost data of {names}. Choose another backup, or leave that data out with --skip.',
+  'restores.data-lost':
+    'Backup {backup} has lost data of {names}. Choose another backup, or leave that data out with --skip.',
   'restores.passed-over': 'Backup {damaged} is damaged, so this restore uses {backup}.',
   'restores.flawed':
     'The backup of these volumes had an error, so their data may be incomplete: {names}. See it with: shoal backup show {backup}',

@@ -13,7 +13,8 @@ export async function readMeshBackups(run: Run): Promise<void> {
     const listedAtMs = run.world.nowMs();
     for (const backup of listed.filter((each) => each.stack === stack && each.places.includes('mesh'))) {
       if (backup.state !== 'damaged') await readBackup(run, { ...backup, stack }, listedAtMs);
-      else if (run.lost.size === 0) run.journal.fail(INVARIANT, 'damaged without a lost host', `${backup.id} of ${stack}`);
+      else if (run.lost.size === 0)
+        run.journal.fail(INVARIANT, 'damaged without a lost host', `${backup.id} of ${stack}`);
     }
   }
 }

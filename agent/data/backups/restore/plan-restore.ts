@@ -15,8 +15,8 @@ import { readDefinition } from '../definition.ts';
 import type { RestoreOptions } from './api.ts';
 import type { SavedStack } from './core/saved-stack.ts';
 import {
-  intactCandidatesOf,
   imageCommandsOf,
+  intactCandidatesOf,
   reportLacking,
   reportLosses,
   reportLostLinks,

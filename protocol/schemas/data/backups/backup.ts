@@ -170,7 +170,9 @@ export const Backup = Type.Object(
     ...stackFacts,
     stack: Type.Optional(Type.String({ ...Name, description: 'Absent for a backup of the mesh.' })),
     state: Type.Enum(['complete', 'partial', 'damaged'], {
- description: '`partial` lacks something in one of its places. `damaged` has lost data that no place has any longer.' }),
+      description:
+        '`partial` lacks something in one of its places. `damaged` has lost data that no place has any longer.',
+    }),
     sizeBytes: Bytes,
     addedBytes: Bytes,
     volumes: Type.Array(Type.Object({ ...volume, sizeBytes: Bytes }), {

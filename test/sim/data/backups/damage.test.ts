@@ -4,14 +4,7 @@ import type { Digest } from '../../../../protocol/digest.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
 import { otherThan } from '../../storage/volumes/scenario.ts';
 import { backUp, putTarget } from './scenario.ts';
-import {
-  DAY_MS,
-  ofTeam,
-  type SharedFilesSite,
-  signal,
-  textOfPacks,
-  withFirstBackup,
-} from './shared-files-scenario.ts';
+import { DAY_MS, ofTeam, type SharedFilesSite, signal, textOfPacks, withFirstBackup } from './shared-files-scenario.ts';
 
 const RESYNC_MS = 600_000;
 

@@ -22,7 +22,8 @@ function siteOn(mesh: MemoryMesh) {
   const { host, files } = onlyReplica(mesh);
   const other = otherThan(mesh, host);
   const view = () => (mesh.running[0] ?? host).platform.resources.view;
-  const recordOf = (id: string) => view().get(backupRecords.key('team', id)) ?? expect.unreachable(`${id} is not listed`);
+  const recordOf = (id: string) =>
+    view().get(backupRecords.key('team', id)) ?? expect.unreachable(`${id} is not listed`);
   const stored = () => new Set(mesh.running.flatMap(({ layers }) => layers.list().map(({ digest }) => digest)));
   return {
     mesh,

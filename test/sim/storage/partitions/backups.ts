@@ -65,7 +65,8 @@ export async function faultsOfBackups(user: User, ledger: Ledger): Promise<strin
       }
       const files = await filesOfArchive(gunzipSync(file));
       for (const [path, text] of ledger.backups.get(id) ?? [])
-        if (files.get(path) !== text) faults.push(`backup differs: ${path} of ${id} is ${files.get(path)}, not ${text}`);
+        if (files.get(path) !== text)
+          faults.push(`backup differs: ${path} of ${id} is ${files.get(path)}, not ${text}`);
     }
   }
   return faults;

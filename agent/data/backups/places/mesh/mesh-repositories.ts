@@ -128,7 +128,9 @@ export class MeshRepositories implements Repositories {
     const paid = filesOf(lists.findLast(({ id }) => !unrecorded.has(id)) ?? { pages: [] });
     const previous = lists.at(-1);
     // Only a record says how many pages a list has. If one is missing here, restic's index names packs that the new list lacks.
-    const isWhole = recordedLists(this.#records).some((ref) => ref.id === previous?.id && readFileList(this.#records, ref));
+    const isWhole = recordedLists(this.#records).some(
+      (ref) => ref.id === previous?.id && readFileList(this.#records, ref),
+    );
     const wanted = [...filesOf(previous ?? { pages: [] })].filter(([name]) => typeOfFile(name) !== 'snapshots');
     const found = await meshBlobs.replication.find(
       wanted.map(([name]) => digestOfFile(name)),

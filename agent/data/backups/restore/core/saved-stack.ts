@@ -133,7 +133,9 @@ export function selectSaved(
   );
   const notices = [
     ...noticeOf('error', unknown, (names) => msg('restores.unknown-parts', { names, backup: backup.id })),
-    ...noticeOf('error', volumes.filter(isLostEverywhere).map(nameOf), (names) => msg('restores.data-lost', { names, backup: backup.id })),
+    ...noticeOf('error', volumes.filter(isLostEverywhere).map(nameOf), (names) =>
+      msg('restores.data-lost', { names, backup: backup.id }),
+    ),
     ...(hasSameOwner(view, backup) ? [] : [notice('warning', msg('restores.other-owner'))]),
     ...noticeOf('warning', [...missing, ...leftOut.map(nameOf)], (names) => msg('restores.left-out', { names })),
     ...describeOmitted(backup).map((detail) => ({ level: 'warning' as const, ...detail })),

@@ -37,7 +37,11 @@ export function listedBackupsOf(view: CatalogView, stack: string | undefined): L
   if (stack !== undefined)
     return view
       .list(backupRecords.prefix(stack))
-      .flatMap((each) => (each.value.isOfMeshBackup ? [] : { ...withoutLostData(each.value), lostAt: lostAtOf(each.value), parts: partsOf(each) }))
+      .flatMap((each) =>
+        each.value.isOfMeshBackup
+          ? []
+          : { ...withoutLostData(each.value), lostAt: lostAtOf(each.value), parts: partsOf(each) },
+      )
       .reverse();
   const all = view.list(meshBackupRecords.prefix()).toReversed();
   const byId = Map.groupBy(all.length > 0 ? view.list(backupRecords.prefix()) : [], ({ value }) => value.id);
