@@ -42,7 +42,7 @@ function siteOn(mesh: MemoryMesh) {
       expect.unreachable(),
     holdersOf: (digest: Digest) => mesh.running.filter(({ layers }) => layers.stat(digest)?.isPinned),
     /** Reads the volume of a backup through a host, from the first place that has it. */
-    async read(id: string, { services }: MemoryHost = other): Promise<Map<string, string>> {
+    async read(id: string, { services }: MemoryHost = other): Promise<ReadonlyMap<string, string>> {
       const [volume = expect.unreachable()] = recordOf(id).volumes;
       const reading = services.places.firstOf(volume, (place, ref) => Array.fromAsync(place.open(ref, signal)));
       return filesOfArchive(Buffer.concat(await mesh.settle(reading)));
