@@ -90,6 +90,7 @@ it('a host that is down proves nothing, but one that was removed does', () =>
 it('a backup whose file list is gone is marked, and its copy in a target stays usable', () =>
   withFirstBackup(async (site) => {
     const { mesh, host, files } = site;
+    await mesh.run(1, { kind: 'backup.schedule', ...ofTeam, isEnabled: false });
     await putTarget(mesh, host);
     const both = await backUp(mesh, { ...ofTeam, places: ['mesh', 'main'] });
     const key = fileListRecords.key(site.lists().at(-1)?.id ?? '', 0);
