@@ -4,7 +4,7 @@ import { readDefinition } from '../../../../agent/data/backups/definition.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
 import { manifestRecords } from '../../../../agent/images/registry/records.ts';
 import { fileLists } from '../../../../agent/storage/archives/core/file-lists.ts';
-import { keptArchives } from '../../../../agent/storage/archives/core/kept-archives.ts';
+import { unrecordedLists } from '../../../../agent/storage/archives/core/kept-archives.ts';
 import { readDatabase } from '../../../../agent/storage/volumes/core/database-owners.ts';
 import { readApp } from '../../../../agent/workloads/apps/core/apps.ts';
 import { backupIdOf } from '../../../../protocol/ids.ts';
@@ -88,7 +88,7 @@ it('runs the command in the sidecar that mounts the volume, which is back when a
     expect((await mesh.finished(1, id)).problem?.detail).toMatch(/\.store with exit code 1/);
   }));
 
-it('lists nothing of a backup before a release command if a host dies, and frees it within a day', () =>
+it('lists nothing of a backup before a release command if a host dies, and lets its files expire within a day', () =>
   withShop(async (site) => {
     const { mesh, second } = site;
     readSlowly(mesh, second);
@@ -101,7 +101,7 @@ it('lists nothing of a backup before a release command if a host dies, and frees
     await site.idle();
     expect(site.list()).toEqual([]);
     const later = mesh.clock.nowMs() + 25 * 3_600_000;
-    expect(keptArchives(site.first.platform.resources.view, later).archives.size).toBe(0);
+    expect(unrecordedLists(site.first.platform.resources.view).filter(({ untilMs }) => untilMs > later)).toEqual([]);
   }));
 
 it('refuses no move, rename or removal, and outlasts its stack', () =>
