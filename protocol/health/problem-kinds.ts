@@ -21,6 +21,7 @@ export const problemKinds = {
   'backup.check-failed': 'warning',
   'backup.damaged': 'critical',
   'backup.low-space': 'warning',
+  'backup.data-lost': 'warning',
   'backup.overdue': 'warning',
   'backup.prune-failed': 'warning',
   'backup.unreachable': 'warning',
