@@ -30,6 +30,8 @@ export interface PutOptions extends Transfer {
   readonly stack?: string;
   /** The stack of the backup, if the content is a database of another stack. Only the backups of one stack share data. */
   readonly backupStack?: string | undefined;
+  /** The mesh sets it for itself, to record which volume had no room. */
+  readonly volumeName?: string;
   /** The disk budget of default backups applies. */
   readonly isDefault?: boolean;
   /** The team's quota does not apply. */

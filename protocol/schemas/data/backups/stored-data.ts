@@ -52,7 +52,9 @@ export const FileListPage = Type.Object({
    * Set if the backup has run out of room, and then the list is empty. It would have added `neededBytes` for a volume of `sizeBytes`,
    * while its temporary copy took `copyBytes`.
    */
-  shortage: Type.Optional(Type.Object({ path: Type.String(), neededBytes: Bytes, copyBytes: Bytes, sizeBytes: Bytes })),
+  shortage: Type.Optional(
+    Type.Object({ volume: Type.String(), neededBytes: Bytes, copyBytes: Bytes, sizeBytes: Bytes }),
+  ),
 });
 export type FileListPage = Type.Static<typeof FileListPage>;
 

@@ -8,7 +8,7 @@
  * - Only the last week counts, so a prediction that is too high ends by itself.
  */
 import { IN_MESH } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
-import { stackIdOf } from '../../../../foundation/catalog/core/stack-id.ts';
+import { stackAt } from '../../../../foundation/catalog/core/stack-id.ts';
 import { valuesUnder } from '../../../../foundation/catalog/core/values-under.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { blobsIn, distinctBytesOf } from '../../../../storage/archives/core/archives-of.ts';
@@ -17,7 +17,6 @@ import { PREDICTION_MS, unrecordedLists } from '../../../../storage/archives/cor
 import { backupRecords } from '../../../../storage/archives/records.ts';
 import { sumOf } from '../../core/places.ts';
 import type { PlannedVolume } from '../../core/plan-backup.ts';
-import { paths } from '../restic/layout.ts';
 
 /** What new data is assumed to shrink to. */
 const NEW_DATA_RATIO = 0.1;
@@ -58,12 +57,14 @@ export function predictSize(
   nowMs: number,
 ): Prediction {
   const latest = new Map(fileLists(view).map((list) => [list.series, list]));
-  const shortages = [...latest.values()].flatMap(({ shortage, claim }) =>
-    shortage && isRecent(claim.at, nowMs) ? shortage : [],
-  );
+  const recent = [...latest.values()].filter(({ claim }) => isRecent(claim.at, nowMs));
   const all = volumes.map((volume) => {
-    const own = [paths.volume, paths.volumeTar].map((pathOf) => pathOf(stackIdOf(view, volume.stack), volume.name));
-    const shortage = shortages.findLast(({ path }) => own.includes(path));
+    const sinceAt = stackAt(view, volume.stack)?.createdAt ?? '';
+    const { shortage } =
+      recent.findLast(
+        ({ claim, shortage }) =>
+          claim.stack === volume.stack && claim.at >= sinceAt && shortage?.volume === volume.name,
+      ) ?? {};
     if (shortage === undefined || isManual)
       return { neededBytes: fromHistory(view, stack, volume, nowMs), copyBytes: 0 };
     // The data that a user has deleted since may be what did not fit.

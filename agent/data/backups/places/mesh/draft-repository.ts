@@ -138,11 +138,11 @@ export class DraftRepository implements ServedFiles {
   }
 
   /** Frees the same files as `discard`, and leaves an empty list that says how much room the backup needs. */
-  async recordShortage(volume: { readonly path: string; readonly sizeBytes: number }): Promise<void> {
+  async recordShortage(volume: string, sizeBytes: number): Promise<void> {
     const neededBytes = this.addedBytes + (this.#noRoom === undefined ? this.#writingBytes : 0);
     const { stack } = this.#options.owner;
     const copyBytes = await this.#deps.archiveStore.takenSinceCheck(stack);
-    const head = { ...this.#options.head, shortage: { ...volume, neededBytes, copyBytes } };
+    const head = { ...this.#options.head, shortage: { volume, sizeBytes, neededBytes, copyBytes } };
     return this.#deps.steward.change(fileListRecords.prefix(head.id), () => [
       pageWrite(head, [], 0),
       ...dropListWrites(this.ref).slice(1),

@@ -32,10 +32,11 @@ export function meshPlace(deps: PlacesDeps, indexes: TarIndexes): Place {
         const { archive, sizeBytes } = await archiveStore.write(counted(content.chunks, onProgress), write);
         return { refs: [{ place: IN_MESH, ...archive }], sizeBytes, addedBytes: archive.storedBytes };
       }
-      if ('tar' in content || content.host.hostId === deps.hostId) return snapshots.put(content, options);
+      const named = { ...options, volumeName: content.volume.name };
+      if ('tar' in content || content.host.hostId === deps.hostId) return snapshots.put(content, named);
       // A worker gets no key, and this member may have no room for a copy of its volume.
       const { host, volume } = content;
-      return snapshots.put({ tar: host.volumeFiles.archive(volume.dockerName, signal), volume }, options);
+      return snapshots.put({ tar: host.volumeFiles.archive(volume.dockerName, signal), volume }, named);
     },
     open: (ref, signal) => ('digest' in ref ? archiveReader.open(ref, signal) : snapshots.open(ref, signal)),
     fill: (...args) => snapshots.fill(...args),

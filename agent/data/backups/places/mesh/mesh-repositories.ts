@@ -105,8 +105,7 @@ export class MeshRepositories implements Repositories {
     } catch (error) {
       const reason = signal.aborted ? signal.reason : error;
       const warn = (cause: unknown) => log.warn({ error: cause }, 'could not free a failed backup');
-      if (isOutOfSpace(reason))
-        await draft.recordShortage({ path: request.path, sizeBytes: options.sizeBytes }).catch(warn);
+      if (isOutOfSpace(reason)) await draft.recordShortage(options.volumeName ?? '', options.sizeBytes).catch(warn);
       else if (!isWorthResuming(reason)) await draft.discard().catch(warn);
       throw error;
     }
