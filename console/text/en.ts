@@ -1021,6 +1021,7 @@ export const en = {
   'route.add': 'Add route',
   'route.breaker': 'Circuit breaker',
   'route.conflict': 'conflict, not served',
+  'route.deleteOpens': '{address} takes its access rules from this route, and is open without them.',
   'route.deleteDescription': 'Its URL stops working. The containers keep running.',
   'route.deleteTitle': 'Delete the route {route} of {app}?',
   'route.errors': 'Errors/s',

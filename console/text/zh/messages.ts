@@ -1001,6 +1001,7 @@ export const zh: Messages = {
   'route.add': '添加路由',
   'route.breaker': '熔断器',
   'route.conflict': '冲突，未提供服务',
+  'route.deleteOpens': '{address} 的访问规则来自此路由，删除后将不再受这些规则保护。',
   'route.deleteDescription': '其 URL 将无法访问，容器继续运行。',
   'route.deleteTitle': '删除 {app} 的路由 {route}？',
   'route.errors': '错误/秒',

@@ -3,6 +3,7 @@ import { exitCodes } from '../../../../protocol/errors.ts';
 import type { DomainCheck } from '../../../../protocol/schemas/traffic/domain-check.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { addressesGuardedBy } from '../../../../protocol/traffic/guarded-addresses.ts';
 import { routeNameOf } from '../../../../protocol/traffic/route-name.ts';
 import { policyPathOf, ruleNamesOf } from '../../../../protocol/traffic/route-policies.ts';
 import type { RouteSettings } from '../../../../protocol/traffic/route-settings.ts';
@@ -198,6 +199,8 @@ function isNamedBy(route: Route, text: string): boolean {
   const parsed = parseRoute(text);
   const names = [id, `${stack}/${app}`, host === undefined ? `${protocol}/${port}` : `${host}${path}`];
   if (protocol === 'tls') names.push(`tls/${host}`);
+  const automaticName = host === undefined ? routeNameOf(route) : undefined;
+  if (automaticName !== undefined) names.push(`${automaticName}${path}`);
   return names.includes(text) || (parsed.ok && formatRoute(parsed.route) === formatRoute(route));
 }
 
@@ -354,6 +357,9 @@ async function removeRoute(session: Session, flags: ConfirmFlags, args: readonly
   const api = await session.api();
   const route = await findRoute(api, args);
   const what = `route ${routeText(route)} of ${route.stack}/${route.app}`;
+  const ofApp = await api.list('listRoutes', { query: { stack: route.stack, app: route.app } });
+  for (const address of addressesGuardedBy(route, ofApp))
+    session.warn(`${address} takes its access rules from this route, and is open without them`);
   await confirm(session, flags, positionals(args)[0], `This removes the ${what}. Its URL stops working.`);
   await api.call('deleteRoute', { params: paramsOf(route) });
   session.done(`${what} removed`);

@@ -1,8 +1,9 @@
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import { addressesGuardedBy } from '../../../../protocol/traffic/guarded-addresses.ts';
 import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { call } from '../../../api/client.ts';
 import { can } from '../../../store/permissions.ts';
-import { refresh } from '../../../store/resource.ts';
+import { refresh, useList } from '../../../store/resource.ts';
 import { domainText } from '../../../text/domain-text.ts';
 import { t } from '../../../text/text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
@@ -10,6 +11,17 @@ import { openDialog } from '../../../ui/dialog.tsx';
 import { MoreMenu } from '../../../ui/menu.tsx';
 import { LazyRouteDialog } from './add-route-button.tsx';
 import { DomainDialog, hasDomain } from './domain-status.tsx';
+
+/** Warns of the automatic names that take their access rules from a route. */
+function GuardedAddresses({ route }: { readonly route: Route }) {
+  const query = { stack: route.stack, app: route.app };
+  const { value: ofApp = [] } = useList('listRoutes', { query, topics: ['apps'], keyOf: ({ id }) => id });
+  return addressesGuardedBy(route, ofApp).map((address) => (
+    <p key={address} class="problem wrap">
+      {t('route.deleteOpens', { address })}
+    </p>
+  ));
+}
 
 /** The menu of a route. TCP and UDP routes have nothing to edit. */
 export function RouteActions({ route, onDeleted }: { readonly route: Route; readonly onDeleted?: () => void }) {
@@ -24,7 +36,9 @@ export function RouteActions({ route, onDeleted }: { readonly route: Route; read
         refresh('listRoutes');
         onDeleted?.();
       }}
-    />
+    >
+      <GuardedAddresses route={route} />
+    </ConfirmDialog>
   );
   const edit = () => <LazyRouteDialog stack={stack} app={app} route={route} />;
   const canEdit = can('route.put') && (protocol === 'http' || protocol === 'tls');

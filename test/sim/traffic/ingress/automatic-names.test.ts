@@ -26,6 +26,16 @@ describe('an automatic name', () => {
     expect(await cli('route show shop/web 80')).toMatch(/rules of the named routes.*allow/);
   });
 
+  it('names its route in commands', async () => {
+    expect(await cli('route show web-shop.apps.test')).toMatch(/rules of the named routes.*allow/);
+  });
+
+  it('is named before the route whose rules it takes is removed', async () => {
+    expect(await fails('route rm shop.test')).toContain('web-shop.apps.test takes its access rules from this route');
+    await run(`route add shop/web twin.test:80 --policy-path /admin --allow ${OFFICE}`);
+    expect(await cli('route rm twin.test --yes')).not.toContain('access rules');
+  });
+
   it('is not served while the named routes differ', async () => {
     await run('route add shop/web open.test:80');
     expect(served('web-shop.apps.test')?.policies).toEqual([{ deny: ['0.0.0.0/0', '::/0'] }]);
