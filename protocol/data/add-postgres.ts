@@ -1,4 +1,5 @@
 import type { Database } from '../schemas/data/database.ts';
+import type { Stack } from '../schemas/stacks/stack.ts';
 import type { StackNotice } from '../schemas/stacks/stack-document.ts';
 import { linkVariables } from './link-variables.ts';
 
@@ -11,7 +12,7 @@ const DATABASE_IMAGE = /(^|\/)(postgres|postgresql|postgis|pgvector|timescaledb|
 
 /** What a client has learned from the files of a deploy. */
 export interface OfferFacts {
-  /** Whether the stack runs no deploy yet. */
+  /** Whether no deploy of the stack has worked yet. */
   readonly isFirst: boolean;
   readonly linkedVariables: readonly string[];
   readonly unsetVariables: readonly string[];
@@ -29,6 +30,12 @@ export interface PostgresOffer {
   readonly isOffered: boolean;
   /** Whether the files have errors that no database can correct. No database is created for such a deploy. */
   readonly isBlocked: boolean;
+}
+
+/** Checks whether no deploy of a stack has worked yet. A first deploy that crashes after its rollout stays the current one, but has failed. */
+export function isBeforeFirstSuccess(stack: Pick<Stack, 'deploy' | 'deploys'> | undefined): boolean {
+  if (stack?.deploy === undefined) return true;
+  return stack.deploy.state === 'failed' && !stack.deploys?.some(({ state }) => state === 'succeeded');
 }
 
 /** Decides whether to offer a database, and under which variable. */

@@ -1,5 +1,6 @@
 import {
   choosePostgres,
+  isBeforeFirstSuccess,
   type OfferFacts,
   type PostgresOffer,
   postgresOfferOf,
@@ -37,7 +38,8 @@ export async function offerPostgres(
   const { item: found } = await (await session.api()).find('getStack', { params: { stack } });
   const linkedVariables = (await fetchLinks(session, stack)).map(({ env }) => env);
   const images = apps.map(({ image }) => image);
-  const offer = postgresOfferOf({ isFirst: !found?.deploy, linkedVariables, unsetVariables, notices, images });
+  const isFirst = isBeforeFirstSuccess(found);
+  const offer = postgresOfferOf({ isFirst, linkedVariables, unsetVariables, notices, images });
   if (offer.isBlocked || linkedVariables.includes(offer.env)) return false;
   if (!(flags.addPostgres || (offer.isOffered && (await askUser(session, flags, stack, offer))))) return false;
   if (flags.dryRun) {

@@ -32,6 +32,8 @@ export interface DraftFile {
 export interface StoredStack {
   readonly source?: StackExport | undefined;
   readonly settings?: GitSettings | undefined;
+  /** Whether one of its deploys has worked. */
+  readonly hasWorked?: boolean;
 }
 
 interface DraftFiles {

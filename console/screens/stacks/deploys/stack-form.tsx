@@ -1,4 +1,5 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { isBeforeFirstSuccess } from '../../../../protocol/data/add-postgres.ts';
 import { hasNewToken } from '../../../../protocol/stacks/build-settings.ts';
 import { call } from '../../../api/client.ts';
 import { problemOf, unlessMissing } from '../../../api/problem.ts';
@@ -63,12 +64,13 @@ export function StackForm({ name }: { readonly name: string }) {
 async function openDraft(name: string): Promise<StackDraft> {
   const earlier = drafts.find(name);
   const params = { stack: name };
-  const [source, git] = await Promise.all([
+  const [source, git, stack] = await Promise.all([
     unlessMissing(call('getStackSource', { params })),
     unlessMissing(call('getGitStack', { params })),
+    unlessMissing(call('getStack', { params })),
   ]);
-  const fresh = newDraft(name, { source, settings: git?.settings });
-  const baseOf = ({ stored }: StackDraft) => JSON.stringify([stored.source?.deploy, stored.settings]);
+  const fresh = newDraft(name, { source, settings: git?.settings, hasWorked: !isBeforeFirstSuccess(stack) });
+  const baseOf = ({ stored }: StackDraft) => JSON.stringify([stored.source?.deploy, stored.settings, stored.hasWorked]);
   // An older draft would undo what has been deployed since.
   return earlier !== undefined && baseOf(earlier) === baseOf(fresh) ? earlier : fresh;
 }

@@ -22,7 +22,7 @@ export function usePostgresOffer({ draft, onChange }: DraftProps) {
   const linkedVariables = links.flatMap((link) => (link.stack === stack ? link.env : []));
   const offerOf = (review: Review | undefined) =>
     postgresOfferOf({
-      isFirst: stored.source?.deploy === undefined && isFromGit(draft),
+      isFirst: !stored.hasWorked && isFromGit(draft),
       linkedVariables,
       unsetVariables: unsetVariablesOf(review),
       notices: review?.plan.notices ?? [],
@@ -37,7 +37,9 @@ export function usePostgresOffer({ draft, onChange }: DraftProps) {
     const apps = review.plan.apps.map((app) => app.name);
     const { name, isNew } = choosePostgres((await call('listDatabases', { query: { stack } })).items, apps);
     if (isNew) await call('createDatabase', { params: { stack }, body: { name, engine: 'postgres' } });
-    await linkOnceRunning({ stack, name }, { stack, env, restart: false, replace: isMissing });
+    // The deploy replaces the apps that refer to the variable. Those that already run and only read it need a restart.
+    const restart = !isMissing && stored.source?.deploy !== undefined;
+    await linkOnceRunning({ stack, name }, { stack, env, restart, replace: isMissing });
     setAdded({ stack, env });
     return true;
   }

@@ -35,6 +35,14 @@ it('adds nothing without a yes, and does not ask again after the first deploy', 
   expect(await cli('up own --dry-run', { files: own })).not.toContain('--add-postgres');
 });
 
+it('offers it again after a first deploy that crashed after its rollout', async () => {
+  const crashing = { files: composeOf('restart: always, command: [sh, -c, "sleep 20; exit 1"]') };
+  await cli('up crashed', crashing);
+  await mesh.until('it has failed', () => mesh.host(1).platform.stacks.get('crashed')?.item.lastDeploy === 'failed');
+  expect(await cli('up crashed --dry-run', crashing)).toContain('--add-postgres');
+  await cli('stack rm crashed --yes');
+});
+
 it('restarts the apps of a running stack that only read the variable', async () => {
   await cli('up declined --add-postgres', plain);
   expect(valuesOf('declined')).toEqual([undefined, urlOf('declined')]);
