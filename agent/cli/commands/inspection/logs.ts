@@ -80,16 +80,21 @@ async function showLogs(session: Session, flags: LogFlags, name: string): Promis
 export async function printStackLogs(
   session: Session,
   flags: LogFlags,
-  { name: stack, apps }: Stack,
+  { name: stack, apps, deploys = [] }: Stack,
   wanted: readonly string[],
 ): Promise<void> {
   const unknown = wanted.find((each) => !apps.some(({ name }) => name === each));
   // The history also has the apps that were removed from the stack.
-  if (unknown !== undefined && !(flags.history ?? (flags.since ?? flags.until) !== undefined))
+  const isPast = flags.previous || (flags.history ?? (flags.since ?? flags.until ?? flags.around) !== undefined);
+  if (unknown !== undefined && !isPast)
     throw new CliError(exitCodes.notFound, `stack ${stack} has no app ${unknown}`, {
       next: `shoal stack show ${stack}`,
     });
-  const chosen = wanted.length === 0 ? apps.map(({ name }) => name) : [...new Set(wanted)];
+  const earlier = deploys.flatMap((deploy) => deploy.apps ?? []);
+  if (apps.length === 0 && earlier.length > 0 && !isPast)
+    session.info(`stack ${stack} has no apps now; to read the logs of its earlier ones: shoal logs ${stack} --history`);
+  const all = isPast && !flags.follow ? [...apps, ...earlier] : apps;
+  const chosen = [...new Set(wanted.length === 0 ? all.map(({ name }) => name) : wanted)];
   await printLogs(
     session,
     flags,

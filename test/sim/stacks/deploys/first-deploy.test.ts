@@ -35,6 +35,12 @@ describe('a stack whose first deploy has failed', async () => {
     expect(envOf('unset')).toEqual({ A: 'given' });
   });
 
+  it('has the logs of the apps that it no longer has', async () => {
+    await fails('up logged', { files: composeOf(exitsAfter(0)) });
+    expect(await cli('logs logged')).toContain('shoal logs logged --history');
+    expect(await cli('logs logged --previous')).toContain('no database');
+  });
+
   it('can be removed', async () => {
     await fails('up gone', { files, env: { A: 'given' } });
     await cli('stack rm gone --yes');
