@@ -6,7 +6,7 @@ export const health = {
   'health.port-changed':
     'this deploy changed a port, and port {port} has stayed closed for {seconds} s. {listening}. Give the app and its route the same port',
   'health.wrong-port':
-    '{name} has not opened port {port}, which a route uses, and has listened only on other ports for {seconds} s. {listening}\n{advice}\nIf it opens port {port} later in its start, allow more than 5 minutes, for example with: shoal stack deploy --healthy-deadline 10m',
+    '{name} has not opened port {port}, which a route uses, and has listened only on other ports for {seconds} s. {listening}\n{advice}\nIf it opens port {port} later in its start, allow more than 5 minutes, for example with: shoal stack deploy STACK --healthy-deadline 10m',
   'health.exited-before-port': '{exit} before it opened the port of its route, {count} times in a row',
   'health.port-closed':
     'The route {route} of {app} leads to port {port}, which does not accept connections yet. {listening}',

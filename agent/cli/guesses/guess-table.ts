@@ -142,7 +142,7 @@ export const GUESSES: readonly Guess[] = [
     flags: REMOVE,
     note: 'to only stop it: shoal stop {stack}',
   },
-  { typed: 'destroy|remove {stack?}', run: 'stack rm {stack}', flags: REMOVE },
+  { typed: 'destroy|remove|rm {stack?}', run: 'stack rm {stack}', flags: REMOVE },
   { typed: 'apps destroy|delete {stack?}', run: 'stack rm {stack}', flags: REMOVE },
 
   // Look
@@ -202,6 +202,7 @@ export const GUESSES: readonly Guess[] = [
   { typed: 'run {command}', run: RUN_JOB, flags: RUN, needsAppFlag: true, note: JOB_NOTE },
   { typed: 'run {stack} {command}', run: RUN_JOB, flags: RUN, note: JOB_NOTE },
   { typed: 'run {app} {command}', run: RUN_JOB, flags: RUN, note: JOB_NOTE },
+  { typed: 'cp {name} {args}', run: 'container cp {name} {args}', note: 'name a container as STACK/APP:PATH' },
 
   // Variables
   {

@@ -1,6 +1,7 @@
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import { PROBATION_MS } from '../../../protocol/stacks/deploy-history.ts';
+import { isJob } from '../../../protocol/workloads/run-state.ts';
 import { noteCertificates } from '../certificate-warnings.ts';
 import type { ApiResult } from '../client/api.ts';
 import { listWithPorts, waitForIngress, warnOfClosedPorts } from '../deploy-routes.ts';
@@ -100,6 +101,9 @@ export async function printUrls(session: Session, flags: VerboseFlag, stack: str
       return { ...app, urls: [...deployUrls(routesOf(app), flags), ...onOwnHosts] };
     });
   session.lines(stackUrlLines({ ...found, apps }, session.paint));
+  for (const { name, health, mode, replicas, finished = 0 } of found.apps)
+    if (health === 'stopped' && !isJob({ mode }) && replicas > finished)
+      session.warn(`${name} is still stopped; to start it: shoal start ${stack}/${name}`);
   const [latest] = found.deploys ?? [];
   if (latest?.state === 'succeeded' && latest.apps?.length)
     session.info(

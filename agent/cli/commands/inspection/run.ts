@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { ApiBody } from '../../../../protocol/api-client.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
+import { isJob } from '../../../../protocol/workloads/run-state.ts';
 import { usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
@@ -124,6 +125,11 @@ async function requestOf(
     const { item: job } = await api.find('getApp', { params: name });
     if (job === undefined || flags.file !== undefined)
       throw usageError('--image is required', 'add --image IMAGE, or borrow one with --from APP');
+    if (!isJob(job))
+      throw usageError(
+        `${name.stack}/${name.app} is not a job, but a job can borrow its image and variables`,
+        `shoal run ${name.stack}/${name.app}-run --from ${name.app} -- COMMAND`,
+      );
     const { spec } = await findVersion(api, name, String(job.deployments[0]?.version ?? ''));
     draft = await readDraftSpec(session, flags, command, spec);
   }

@@ -4,7 +4,7 @@ export const health: Record<keyof typeof english, string> = {
   'health.waiting-for-port': '正在等待路由使用的端口 {port}。{listening}',
   'health.port-never-opened': '端口 {port} 在 {seconds} 秒内未接受连接。{listening}。请更正路由的端口，或删除该路由',
   'health.wrong-port':
-    '{name} 未打开路由使用的端口 {port}，且 {seconds} 秒来只监听其他端口。{listening}\n{advice}\n如果它在启动后期才打开端口 {port}，请允许 5 分钟以上的时间，例如：shoal stack deploy --healthy-deadline 10m',
+    '{name} 未打开路由使用的端口 {port}，且 {seconds} 秒来只监听其他端口。{listening}\n{advice}\n如果它在启动后期才打开端口 {port}，请允许 5 分钟以上的时间，例如：shoal stack deploy STACK --healthy-deadline 10m',
   'health.exited-before-port': '连续 {count} 次在打开路由的端口之前{exit}',
   'health.port-changed':
     '此次部署更改了端口，而端口 {port} 已持续 {seconds} 秒未开放。{listening}。请让应用与其路由使用同一端口',

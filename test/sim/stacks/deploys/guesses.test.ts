@@ -84,8 +84,19 @@ it.each([
   ['run rake db:migrate -a shop', 'run shop/web-run --from web -- rake db:migrate'],
   ['run web ls -a tmp', 'run shop/web-run --from web -- ls -a tmp'],
   ['logs', 'logs shop'],
+  ['run shop/web ls', 'run shop/web-run --from web -- COMMAND'],
+  ['rm shop', 'stack rm shop'],
+  ['cp shop/web:/etc/hosts .', 'container cp shop/web:/etc/hosts .'],
 ])('outside the directory of the stack, %s leads to: %s', async (line, next) => {
   expect(nextOf((await attempt(line)).stderr)).toBe(next);
+});
+
+it('says that a deploy has left an app stopped', async () => {
+  await cli('stop shop/web');
+  const output = await cli('up', { files });
+  expect(output).toContain('web is still stopped; to start it: shoal start shop/web');
+  expect(output).not.toContain('db is still stopped');
+  await cli('start shop/web');
 });
 
 it('does not choose between stacks, except by the directory', async () => {
