@@ -29,8 +29,8 @@ export const namedFirst = <T extends { readonly host?: string; readonly protocol
 export const urlToOpen = ({ urls }: { readonly urls: readonly string[] }): string | undefined =>
   urls.some(hasName) ? mainUrl({ urls }) : urls[0];
 
-/** Keeps the first URL of each name and path, and of each port. The others differ only in HTTPS, or in the host that they ask. */
+/** Keeps the URL to open of each name and path, and of each port. The others differ only in HTTPS, or in the host that they ask. */
 export function distinctUrls(urls: readonly string[]): string[] {
   const keyOf = (url: string) => url.replace(/^https:/, 'http:').replace(/\/\/(\[.*\]|[\d.]+)(?=[:/]|$)/, '//');
-  return [...Map.groupBy(urls, keyOf).values()].flatMap((same) => same.slice(0, 1));
+  return [...Map.groupBy(urls, keyOf).values()].flatMap((same) => urlToOpen({ urls: same }) ?? []);
 }
