@@ -59,7 +59,9 @@ export async function planCommit(
   const { records } = deps;
   const { stack } = gitStack;
   const loaded = await loadCommit(deps, gitStack, commit, push.changes);
-  const { document, generatedCompose, unsetVariables: missingVariables } = loaded;
+  const { document, generatedCompose, unsetVariables } = loaded;
+  // The user has not written a generated file, so a default in it, such as that of PORT, needs no answer.
+  const missingVariables = unsetVariables.filter((name) => !generatedCompose?.includes(`\${${name}:-`));
   const facts = {
     ref: push.ref,
     commit: push.commit,

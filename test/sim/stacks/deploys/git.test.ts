@@ -55,6 +55,7 @@ describe('connecting a repository', () => {
       shop.repository.commit({ 'compose.yaml': null, 'package.json': '{}', 'server.js': '', '.env': 'VITE_API=1' });
       expect(await mesh.settle(platform.gitStacks.plan('shop', { url }, asAdmin))).toMatchObject({
         generatedCompose: expect.stringContaining('web:'),
+        missingVariables: [],
         builds: [{ hasDockerfile: false, generatedDockerfile: expect.stringContaining('ARG VITE_API') }],
       });
       expect(await shop.connect({ url, dockerfiles: { web: Dockerfile } })).toMatchObject(succeeded);
