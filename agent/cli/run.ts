@@ -10,7 +10,7 @@ import type { Io } from './io.ts';
 import { separateExecCommand } from './parse/exec-args.ts';
 import { buildProgram } from './program.ts';
 import { type GlobalOptions, Session } from './session.ts';
-import { withSuggestion } from './suggest-name.ts';
+import { linesWithoutSuggestion, withSuggestion } from './suggest-name.ts';
 
 const listings = async () => (await loadCommands()).flatMap((module) => module.listings ?? []);
 
@@ -74,10 +74,13 @@ async function reportComplaint(session: Session, argv: readonly string[], error:
 }
 
 async function withGuess(session: Session, argv: readonly string[], error: CliError): Promise<CliError> {
-  const { exitCode, message, lines, problem } = error;
+  const { exitCode, message, problem } = error;
   if (exitCode !== exitCodes.usage && exitCode !== exitCodes.notFound) return error;
   const next = await guess(session, argv, 'arguments');
-  return next === undefined ? error : new CliError(exitCode, message, { lines, next, problem, cause: error });
+  if (next === undefined) return error;
+  // The exact command replaces a similar name, which may be that of another stack's app.
+  const lines = linesWithoutSuggestion(error);
+  return new CliError(exitCode, message, { lines, next, problem, cause: error });
 }
 
 /** Returns a command's positional arguments, with variadic ones flattened. */

@@ -10,6 +10,7 @@ import type { Session } from './session.ts';
 import { printableLine } from './view/format.ts';
 
 const LOOKUP_TIMEOUT_MS = 3_000;
+const SUGGESTION = 'Did you mean ';
 
 type Suggest = (api: Api, typed: string) => Promise<string | undefined>;
 
@@ -90,9 +91,13 @@ export async function withSuggestion(error: CliError, command: Command, session:
   if (!name) return error;
   const { exitCode, message, lines, next, problem } = error;
   return new CliError(exitCode, message, {
-    lines: [...lines, `Did you mean ${printableLine(name)}?`],
+    lines: [...lines, `${SUGGESTION}${printableLine(name)}?`],
     next,
     problem,
     cause: error,
   });
 }
+
+/** Returns the details of an error without the line that `withSuggestion` has added. */
+export const linesWithoutSuggestion = ({ lines }: CliError): string[] =>
+  lines.filter((line) => !line.startsWith(SUGGESTION));

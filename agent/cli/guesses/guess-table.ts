@@ -223,6 +223,8 @@ export const GUESSES: readonly Guess[] = [
   { typed: 'domains list|report {stack?}', run: 'route ls {stack}' },
   { typed: 'domains|certs add|set|create {stack?} {name}', run: ROUTE_ADD },
   { typed: 'domains|certs remove|delete {stack?} {name}', run: 'route rm {stack}/{app} {name}:{port}' },
+  { typed: 'maintenance on|enable {stack?}', run: 'route policy {stack}/{app} --maintenance' },
+  { typed: 'maintenance off|disable {stack?}', run: 'route policy {stack}/{app} --no-maintenance' },
   { typed: 'certs', run: 'cert ls' },
   { typed: 'certs list|report {stack?}', run: 'cert ls' },
   { typed: 'letsencrypt enable {stack?}', run: 'setting set acme --email EMAIL', note: 'it applies to all stacks' },

@@ -34,6 +34,8 @@ it.each([
   ['rollback v3 -a shop', 'rollback shop --to 3'],
   ['domains:add shop.example.com -a shop', 'route add shop/web shop.example.com:80'],
   ['pg:psql -a shop', 'exec -it shop/db -- sh -c \'psql -U "%{POSTGRES_USER:-postgres}"\''],
+  ['maintenance:on -a shop', 'route policy shop/web --maintenance'],
+  ['maintenance:off -a shop', 'route policy shop/web --no-maintenance'],
   // Fly
   ['launch', 'up'],
   ['deploy -a shop', 'stack deploy shop'],
@@ -104,4 +106,11 @@ it('does not choose between stacks, except by the directory', async () => {
   expect(nextOf((await attempt('down')).stderr)).toBe('stack rm STACK --source-only');
   expect(nextOf((await attempt('stop web')).stderr)).toBe('stop STACK/web');
   expect(nextOf((await attempt('stop web', { files })).stderr)).toBe('stop shop/web');
+});
+
+it('suggests no other name beside the exact command', async () => {
+  await cli('up auth', { files: composeOf('') });
+  const { stderr } = await attempt('exec web ls', { files });
+  expect(nextOf(stderr)).toContain('shop/web');
+  expect(stderr).not.toContain('Did you mean');
 });
