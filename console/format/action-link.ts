@@ -43,6 +43,10 @@ const targets: Readonly<Record<ActionOperation, Target | null>> = {
   changeHost: hostPage,
   checkDnsZone: domains,
   createBackup: (args) => (args.stack ? data(args) : backups()),
+  createDatabase: ({ stack = '' }) => ({
+    href: linkTo(['deploy-stack', stack], { add: 'postgres' }),
+    label: 'link.postgres',
+  }),
   deploy: ({ stack, app, keepImageOf: version, memoryLimitBytes, cluster }) => ({
     href: linkTo(['deploy'], { stack, app, version, memoryLimitBytes, cluster }),
     label: 'link.memory',

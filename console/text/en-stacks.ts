@@ -72,6 +72,7 @@ export const enStacks = {
   'status.deploying': 'deploying',
   'status.empty': 'empty',
   'status.failed': 'deploy failed',
+  'status.cancelled': 'deploy cancelled',
   'status.waiting': 'deploy waiting',
   'status.in-bin': 'in the bin',
   'status.removing': 'removing',

@@ -21,6 +21,8 @@ const safeCommands = {
   changeHost: ({ host }) => line('host uncordon', host),
   checkDnsZone: ({ name }) => line('dns check', name),
   createBackup: ({ stack }) => line('backup create', stack),
+  // Only for a PostgreSQL database that an app lacks. The command also links it, and deploys the stack again.
+  createDatabase: ({ stack }) => line('stack deploy', stack, '--add-postgres'),
   deploy: ({ stack, app, keepImageOf, memoryLimitBytes, cluster }) =>
     line(
       `deploy ${stack}/${app} --from ${keepImageOf} --memory ${writeBytes(Number(memoryLimitBytes))}`,

@@ -30,6 +30,7 @@ export const problemKinds = {
   'database.mismatch': 'critical',
   'database.replica-missing': 'warning',
   'database.writes-wait': 'critical',
+  'deploy.cancelled': 'info',
   'deploy.failed': 'warning',
   'deploy.paused': 'warning',
   'deploy.waiting': 'warning',

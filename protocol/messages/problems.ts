@@ -30,6 +30,7 @@ export const problems = {
   'problems.operation-failed': 'The {operation} failed',
   'problems.deploy-failed': 'Deploy {number} of stack {stack} failed',
   'problems.push-failed': 'Deploy {number} of stack {stack} failed with commit {commit}',
+  'problems.deploy-cancelled': 'Deploy {number} of stack {stack} was cancelled',
   'problems.rolled-back': '{failure}, and was rolled back',
   'problems.deploy-waiting': 'Commit {commit} is not deployed to stack {stack} until a member confirms its plan',
   'problems.git-unreadable': 'The repository of {name} cannot be read, so it gets no new commits',
@@ -52,6 +53,10 @@ export const problems = {
   'problems.app-runs': 'The app runs version {version}',
   'problems.fix-and-deploy': 'Correct what the error names, and deploy again',
   'problems.fix-and-push': 'Correct what the error names, and push a new commit',
+  'problems.add-postgres': 'Add PostgreSQL, which gives the app its connection string in {env}, or set {env} yourself',
+  'problems.link-postgres':
+    'Add PostgreSQL with: shoal db create {stack}/postgres --engine postgres. Then link it with: shoal db link {stack}/postgres {stack}/{app} --env {env}',
+  'problems.deploy-again': 'If you still want its changes, deploy again',
   'problems.fix-app': 'Correct what the output of the app names, or roll back to a version that worked',
   'problems.fix-target': 'Make the backup target reachable, or correct its address and keys',
   'problems.fix-backup': 'Correct what the error names, and take a backup',

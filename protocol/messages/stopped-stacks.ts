@@ -12,6 +12,9 @@ export const stoppedStacks = {
   'stopped-stacks.routes-taken': 'These routes were left out, because another stack has taken their address: {routes}',
   'stopped-stacks.quota-of-bin': 'Stacks in the bin count too: {stacks}. To empty it, run: shoal stack rm --bin',
   'stopped-stacks.no-app': 'Stack "{stack}" has no app "{app}". To list its apps, run: shoal ls {stack}',
+  'stopped-stacks.empty': 'Stack "{stack}" has no apps. To deploy it, run: shoal stack deploy {stack}',
+  'stopped-stacks.not-deployed':
+    'Stack "{stack}" has no apps, because its last deploy did not succeed. To see why, run: shoal stack show {stack}. To try again, run: shoal stack deploy {stack}',
   'stopped-stacks.no-replicas':
     'No replicas are deployed there, and jobs cannot be started or stopped this way. To list the apps, run: shoal ls {stack}',
   'stopped-stacks.databases-kept':

@@ -1,10 +1,19 @@
-import { formatMessage, type Message, msg } from '../messages/message.ts';
+import { findMessage } from '../messages/find-message.ts';
+import { formatMessage, type Message, msg, optionalMessage } from '../messages/message.ts';
 import type { DeployRef } from '../schemas/foundation/deploy-ref.ts';
 import type { Deploy } from '../schemas/stacks/deploy.ts';
 import type { Version } from '../schemas/workloads/version.ts';
 
 /** How long after a rollout, or after the deploy of a stack, a crash counts as its failure. */
 export const PROBATION_MS = 60_000;
+
+/** Returns the word that users get for the state of a deploy. The history stores one that a user has cancelled as `failed`, with that reason. */
+export function deployResultOf(
+  deploy: Pick<Deploy, 'state' | 'detail' | 'codedDetail'>,
+): Deploy['state'] | 'cancelled' {
+  const isCancelled = deploy.state === 'failed' && findMessage(optionalMessage(deploy), 'apps.cancelled') !== undefined;
+  return isCancelled ? 'cancelled' : deploy.state;
+}
 
 /** Finds the deploy that made a version of an app. An app that was deleted and created again has used its numbers twice. */
 export const deployOfVersion = <T extends Listed>(

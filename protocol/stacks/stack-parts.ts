@@ -13,9 +13,14 @@ export function isNameTaken(stack: Stack): boolean {
   return isDeployedFromSource(stack) && !isNextTry;
 }
 
+/** Checks whether a stack waits for the next try after its first deploy was undone. Its source is stored, but nothing runs from it. */
+export const awaitsNextTry = (stack: Stack): boolean =>
+  stack.status === 'failed' && stack.deploy === undefined && sourceAppsOf(stack).length === 0;
+
 /** Returns one word for how a stack's last deploy ended, or for what is happening to the stack instead. */
 export function deployStatusOf({ status, lastDeploy }: Pick<Stack, 'status' | 'lastDeploy'>) {
   const isSettled = status === 'deployed' || status === 'empty';
+  if (lastDeploy === 'cancelled' && (isSettled || status === 'failed')) return lastDeploy;
   if (isSettled && (lastDeploy === 'failed' || lastDeploy === 'waiting')) return lastDeploy;
   return status === 'deployed' ? 'succeeded' : status;
 }

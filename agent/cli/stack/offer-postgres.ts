@@ -1,5 +1,6 @@
 import {
   choosePostgres,
+  crashVariableOf,
   isBeforeFirstSuccess,
   type OfferFacts,
   type PostgresOffer,
@@ -35,11 +36,15 @@ export async function offerPostgres(
 ): Promise<boolean> {
   // A coding agent may not create databases.
   if (session.io.confinement) return false;
-  const { item: found } = await (await session.api()).find('getStack', { params: { stack } });
+  const api = await session.api();
+  const { item: found } = await api.find('getStack', { params: { stack } });
   const linkedVariables = (await fetchLinks(session, stack)).map(({ env }) => env);
   const images = apps.map(({ image }) => image);
   const isFirst = isBeforeFirstSuccess(found);
-  const offer = postgresOfferOf({ isFirst, linkedVariables, unsetVariables, notices, images });
+  // Listing problems can wait for the output of an app, so a usual deploy does without it.
+  const mayCrash = found !== undefined && (flags.addPostgres || found.lastDeploy === 'failed');
+  const crashVariable = mayCrash ? crashVariableOf(await api.list('listProblems', { query: { stack } })) : undefined;
+  const offer = postgresOfferOf({ isFirst, linkedVariables, unsetVariables, crashVariable, notices, images });
   if (offer.isBlocked || linkedVariables.includes(offer.env)) return false;
   if (!(flags.addPostgres || (offer.isOffered && (await askUser(session, flags, stack, offer))))) return false;
   if (flags.dryRun) {

@@ -1,7 +1,7 @@
 import { formatNotice } from '../../../protocol/compose/format-notice.ts';
 import type { Deploy } from '../../../protocol/schemas/stacks/deploy.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
-import { changedAppsOf } from '../../../protocol/stacks/deploy-history.ts';
+import { changedAppsOf, deployResultOf } from '../../../protocol/stacks/deploy-history.ts';
 import { formatAge, printable } from './format.ts';
 import type { Column } from './table.ts';
 
@@ -25,7 +25,7 @@ function noteOf({ number, undoneBy }: Deploy, { deploy: current }: Stack): strin
 
 export const deployColumns = (stack: Stack, nowMs: number): Column<Deploy>[] => [
   { title: 'DEPLOY', cell: ({ number }) => number },
-  { title: 'STATE', cell: ({ state }) => state, isState: true },
+  { title: 'STATE', cell: deployResultOf, isState: true },
   { title: 'NOTE', cell: (deploy) => noteOf(deploy, stack) },
   { title: 'CAUSE', cell: causeText },
   { title: 'BY', cell: ({ createdBy, author, rollbackTo }) => createdBy ?? (rollbackTo ? undefined : author) },
@@ -42,11 +42,9 @@ export const deployColumns = (stack: Stack, nowMs: number): Column<Deploy>[] => 
 ];
 
 /** Says of a deploy what its row has no room for: its warnings, why it waits or has failed, and where the logs of its builds are. */
-export function deployRemarks(
-  stack: string,
-  { number, state, detail, builds, notices, operationId }: Deploy,
-  isReasonShown = false,
-): string[] {
+export function deployRemarks(stack: string, deploy: Deploy, isReasonShown = false): string[] {
+  const { number, detail, builds, notices, operationId } = deploy;
+  const state = deployResultOf(deploy);
   const hasLogs = state === 'building' || (state === 'failed' && operationId === undefined);
   return [
     ...notices

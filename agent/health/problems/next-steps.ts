@@ -1,9 +1,10 @@
 // Chooses the next step of a problem. A known cause comes first, then the step that its check has chosen, and then that of its kind.
 
+import { missingConnectionIn } from '../../../protocol/data/add-postgres.ts';
 import type { SafeAction } from '../../../protocol/health/actions.ts';
 import type { ProblemKind } from '../../../protocol/health/problem-kinds.ts';
 import { findMessage } from '../../../protocol/messages/find-message.ts';
-import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { writeBytes } from '../../../protocol/units.ts';
 import type { Finding } from '../../foundation/hosts/extension-points.ts';
@@ -76,6 +77,7 @@ export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
   'database.mismatch': showDatabase,
   'database.replica-missing': showReplicas,
   'database.writes-wait': showReplicas,
+  'deploy.cancelled': showStack,
   'deploy.failed': showStack,
   'deploy.paused': showOperations,
   'deploy.waiting': showStack,
@@ -181,6 +183,33 @@ function knownFixStepOf(
   if (advice === undefined) return undefined;
   const next: SafeAction = kind === 'route.failing' ? { operation: 'listRoutes', query: { stack, app } } : usual;
   return { next, advice };
+}
+
+/** What decides whether a database helps an app. */
+export interface DatabaseFacts {
+  readonly linkedVariables: readonly string[];
+  /** Whether a deploy of its stack deploys the app. */
+  readonly isFromSource: boolean;
+}
+
+/** Returns the step for an app whose output says that it lacks a connection string. The evidence must have that output. */
+export function postgresStepOf(
+  { stack, app, evidence, output, next }: Finding & Pick<NextStep, 'next'>,
+  factsOf: (stack: string) => DatabaseFacts,
+): NextStep | undefined {
+  const lastOutput = findMessage(evidence, 'stacks.last-output', 'runtime.with-last-output');
+  // A build gets no connection string from a link.
+  if (stack === undefined || lastOutput === undefined || (output && 'buildId' in output)) return undefined;
+  if (findMessage(evidence, 'runtime.exit-oom-limit', 'runtime.exit-oom-host')) return undefined;
+  const env = missingConnectionIn(formatMessage(lastOutput));
+  if (env === undefined) return undefined;
+  const { linkedVariables, isFromSource } = factsOf(stack);
+  if (linkedVariables.includes(env)) return undefined;
+  if (!isFromSource) return app ? { next, advice: msg('problems.link-postgres', { stack, app, env }) } : undefined;
+  return {
+    next: { operation: 'createDatabase', params: { stack }, body: { name: 'postgres', engine: 'postgres' } },
+    advice: msg('problems.add-postgres', { env }),
+  };
 }
 
 /** @param version the version of the app that has the problem, if it still exists */

@@ -6,6 +6,7 @@ import { bySeverity, type Severity } from '../../../protocol/health/problem-kind
 import type { Message } from '../../../protocol/messages/message.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
+import { isDeployedFromSource } from '../../../protocol/stacks/stack-parts.ts';
 import { HIDDEN, mapFreeText } from '../../foundation/access/core/hide-config.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
@@ -13,9 +14,10 @@ import { fairShare } from '../../foundation/lib/core/fair-share.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import type { MetricSample } from '../../foundation/lib/module.ts';
 import type { StacksApi } from '../../stacks/deploys/api.ts';
-import { linksOf } from '../../traffic/network/core/database-links.ts';
+import { covers as linkCovers, linksOf } from '../../traffic/network/core/database-links.ts';
 import { maskCredentials } from '../diagnostics/core/mask-secrets.ts';
 import { groupByCause, severitiesOf } from './core/causes.ts';
+import { type DatabaseFacts, postgresStepOf } from './next-steps.ts';
 import type { OutputDeps } from './output-cache.ts';
 import { OutputCache } from './output-cache.ts';
 import type { FoundProblem, ProblemList } from './problem-list.ts';
@@ -41,10 +43,12 @@ export function evidenceOf(cause: FoundProblem, all: readonly FoundProblem[]): M
     : (cause.evidence ?? ofEffect);
 }
 
-/** A failed deploy or a paused rollout has the next step of an app that it has left without enough memory. */
+/** A failed deploy or a paused rollout has the next step of an app that it has left without enough memory, or without a database. */
 export function stepOf(cause: FoundProblem, all: readonly FoundProblem[]): Pick<FoundProblem, 'advice' | 'next'> {
   const hasOwn = !cause.kind.startsWith('deploy.') || cause.advice?.code === 'problems.raise-memory-in-file';
-  return (hasOwn ? undefined : all.find(({ kind }) => kind === 'app.out-of-memory')) ?? cause;
+  if (hasOwn) return cause;
+  const lacksDatabase = ({ next }: FoundProblem) => 'operation' in next && next.operation === 'createDatabase';
+  return all.find(({ kind }) => kind === 'app.out-of-memory') ?? all.find(lacksDatabase) ?? cause;
 }
 
 /** Turns problems into what users and channels get. */
@@ -70,7 +74,17 @@ export function createPresenter(deps: PresenterDeps) {
     }
   }
 
-  /** Adds the last output to the evidence of problems, and masks the secrets in their messages. */
+  function databaseFactsOf(stack: string, app: string | undefined): DatabaseFacts {
+    const found = platform.stacks.get(stack)?.item;
+    const links = linksOf(records, stack).filter((link) => app === undefined || linkCovers(link, app));
+    const isOwnApp = app === undefined || found?.apps.some(({ name, isFromSource }) => name === app && isFromSource);
+    return {
+      linkedVariables: links.map(({ env }) => env),
+      isFromSource: found !== undefined && isDeployedFromSource(found) && isOwnApp === true,
+    };
+  }
+
+  /** Adds the last output to the evidence of problems, masks the secrets in their messages, and takes the next step that the output calls for. */
   function withEvidence(problems: readonly FoundProblem[]): Promise<FoundProblem[]> {
     const lacking = problems.filter((problem) => problem.output && !hasOutput(problem));
     const read = new Set(fairShare(lacking.sort(bySeverity), teamOf, OUTPUTS_READ));
@@ -78,11 +92,9 @@ export function createPresenter(deps: PresenterDeps) {
       const mask = (message: Message) => mapFreeText(message, (text) => maskText(text, problem.stack));
       const output = read.has(problem) ? await outputs.of(problem) : '';
       const lines = [problem.evidence ?? [], output ? msg('stacks.last-output', { output }) : []].flat().map(mask);
-      return {
-        ...problem,
-        message: mask(problem.message),
-        evidence: lines.length > 1 ? msg('common.lines', { lines }) : lines[0],
-      };
+      const evidence = lines.length > 1 ? msg('common.lines', { lines }) : lines[0];
+      const shown = { ...problem, message: mask(problem.message), evidence };
+      return { ...shown, ...postgresStepOf(shown, (stack) => databaseFactsOf(stack, problem.app)) };
     });
     return Promise.all(completed);
   }

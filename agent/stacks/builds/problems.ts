@@ -4,6 +4,7 @@ import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/mes
 import type { Build } from '../../../protocol/schemas/stacks/build.ts';
 import type { DeployRecord } from '../../../protocol/schemas/stacks/deploy.ts';
 import { queueName } from '../../../protocol/stacks/build-summary.ts';
+import { deployResultOf } from '../../../protocol/stacks/deploy-history.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
 import { FAILURE_LISTED_MS } from '../../foundation/hosts/problems.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
@@ -26,7 +27,9 @@ function ends(later: DeployRecord, failed: DeployRecord): boolean {
   return !isOfHead(failed) || later.commit === failed.commit || !['settings', 'base-change'].includes(later.cause);
 }
 
-function describeFailed(stack: string, { number, commit, undoneBy }: DeployRecord): Message {
+function describeFailed(stack: string, deploy: DeployRecord): Message {
+  const { number, commit, undoneBy } = deploy;
+  if (deployResultOf(deploy) === 'cancelled') return msg('problems.deploy-cancelled', { number, stack });
   const failure = commit
     ? msg('problems.push-failed', { number, stack, commit: shortCommit({ commit }) })
     : msg('problems.deploy-failed', { number, stack });
@@ -52,9 +55,11 @@ function stepsAfter(stack: string, deploy: DeployRecord): Pick<Finding, 'evidenc
   const error = optionalMessage(deploy);
   const { name, id } = findMessage(error, 'release-commands.restore')?.params ?? {};
   const isPush = deploy.commit !== undefined;
+  const fix = isPush ? msg('problems.fix-and-push') : msg('problems.fix-and-deploy');
+  const isCancelled = deployResultOf(deploy) === 'cancelled';
   return {
     evidence: error && withoutMessage(error, 'release-commands.restore'),
-    advice: isPush ? msg('problems.fix-and-push') : msg('problems.fix-and-deploy'),
+    advice: isCancelled ? msg('problems.deploy-again') : fix,
     next: isPush
       ? { operation: 'getGitStack', params: { stack } }
       : { operation: 'deployStack', params: { stack }, body: {} },
@@ -93,7 +98,7 @@ export function* findDeployProblems({ records, ageMs }: CheckedState): Generator
         operationId !== undefined && (current?.isIncomplete || operationId === current?.retained.at(-1));
       const isRemoved = current?.isRemoved === true && current.operationId > id;
       yield {
-        kind: 'deploy.failed',
+        kind: deployResultOf(deploy) === 'cancelled' ? 'deploy.cancelled' : 'deploy.failed',
         ...common,
         message: describeFailed(stack, deploy),
         outcome: isRollingBack ? undefined : outcomeOf(deploy, deploys, current),

@@ -2,6 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { Deploy } from '../../../protocol/schemas/stacks/deploy.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
 import type { DeployState, StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
+import { deployResultOf } from '../../../protocol/stacks/deploy-history.ts';
 import { namedFirst, sitesFirst } from '../../../protocol/stacks/main-url.ts';
 import { countFinished } from '../../../protocol/workloads/ended-replicas.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
@@ -128,7 +129,7 @@ export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
     ...(deploy && { deploy }),
     ...(current && { operationId: current.operationId }),
     ...(current?.expiresAt && { expiresAt: current.expiresAt }),
-    ...(last && { lastDeploy: last.state }),
+    ...(last && { lastDeploy: deployResultOf(last) }),
     health: stackHealthOf(apps, databaseHealths),
     status: statusOf(records, record, hasFailed),
     // Only the URLs of routes count for its health.

@@ -70,6 +70,7 @@ export const zhStacks: Readonly<Record<keyof typeof enStacks, string>> = {
   'status.deploying': '部署中',
   'status.empty': '空',
   'status.failed': '部署失败',
+  'status.cancelled': '部署已取消',
   'status.waiting': '部署待确认',
   'status.in-bin': '在回收站中',
   'status.removing': '移除中',

@@ -136,6 +136,7 @@ const StepPhase = Type.Enum([
   'created',
   'started',
   'healthy',
+  'stopped',
   'backoff',
   'replacing',
   'blocked',

@@ -114,7 +114,7 @@ export const Stack = Type.Object(
         'What deploys have made of the stack. `failed`: a deploy failed and was not undone. `empty`: it has no apps.',
     }),
     /** The state of the latest deploy or push. The automatic rollback of a deploy does not count. */
-    lastDeploy: Type.Optional(Deploy.properties.state),
+    lastDeploy: Type.Optional(Type.Union([Deploy.properties.state, Type.Literal('cancelled')])),
     apps: Type.Array(
       Type.Object({
         name: AppName,

@@ -53,7 +53,7 @@ function repeats(one: HealthProblem, other: HealthProblem): boolean {
   const [reason] = one.evidence?.detail.split('\n') ?? [];
   return (
     one.kind === 'job.failed' &&
-    other.kind === 'deploy.failed' &&
+    ['deploy.failed', 'deploy.cancelled'].includes(other.kind) &&
     Math.abs(Date.parse(other.since) - Date.parse(one.since)) < JOB_TO_DEPLOY_MS &&
     reason !== undefined &&
     other.evidence?.detail.includes(reason) === true

@@ -3,6 +3,7 @@ import { exitCodes } from '../../../../protocol/errors.ts';
 import type { DomainCheck } from '../../../../protocol/schemas/traffic/domain-check.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { awaitsNextTry } from '../../../../protocol/stacks/stack-parts.ts';
 import { addressesGuardedBy } from '../../../../protocol/traffic/guarded-addresses.ts';
 import { routeNameOf } from '../../../../protocol/traffic/route-name.ts';
 import { policyPathOf, ruleNamesOf } from '../../../../protocol/traffic/route-policies.ts';
@@ -180,11 +181,23 @@ function addRouteCommands(program: Command, handle: Handle): void {
   );
 }
 
+const NO_ROUTES = 'no routes; to add one: shoal route add STACK/APP PORT';
+
+/** Says why a list of routes is empty. Those of a first deploy that was undone exist only in the stack's source. */
+async function explainNoRoutes(api: Api, scope: string | undefined): Promise<string> {
+  const stacks = await api.list('listStacks');
+  const stack = stacks.find((each) => (scope ?? each.name) === each.name && awaitsNextTry(each))?.name;
+  if (stack === undefined) return NO_ROUTES;
+  return `no routes are served, because no deploy of stack ${stack} has succeeded; it keeps its routes for the next deploy: shoal stack deploy ${stack}`;
+}
+
 async function listRoutes(session: Session, _flags: object, [scope]: readonly string[]): Promise<void> {
   const filter = parseAppFilter(scope);
   const api = await session.api();
   const routes = await api.list('listRoutes', { query: { ...filter, stats: session.options.quiet !== true } });
-  session.table(routeColumns, routes, ({ id }) => id, 'no routes; to add one: shoal route add STACK/APP PORT');
+  const isExplained = routes.length === 0 && session.options.json !== true && session.options.quiet !== true;
+  const empty = isExplained ? await explainNoRoutes(api, filter.stack) : NO_ROUTES;
+  session.table(routeColumns, routes, ({ id }) => id, empty);
   const missing = new Set(routes.flatMap(({ stats }) => stats?.missing ?? []));
   if (missing.size > 0) session.info(`traffic is incomplete: no response from ${[...missing].join(', ')}`);
   if (session.options.json !== true && session.options.quiet !== true) printWarnings(session, routes);

@@ -9,6 +9,7 @@ import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { databaseOf } from '../core/database-parts.ts';
 import { powerOrderOf } from '../core/power.ts';
+import { deploysOf } from '../core/push-states.ts';
 import { startOrderOf } from '../core/start-order.ts';
 import type { StacksDeps } from '../deps.ts';
 import { dependenciesOf } from '../present.ts';
@@ -29,6 +30,10 @@ export function powerCommand(deps: StacksDeps, stack: string, verb: PowerVerb, r
   const { records } = deps;
   if (readStack(records, stack) === undefined) throw new ShoalError('not-found', msg('stacks.not-found', { stack }));
   const all = records.list(appRecords.prefix(stack)).map(({ value }) => value);
+  if (all.length === 0 && request.apps === undefined) {
+    const hasTried = deploysOf(records, stack)[0]?.state === 'failed';
+    throw new ShoalError('conflict', msg(hasTried ? 'stopped-stacks.not-deployed' : 'stopped-stacks.empty', { stack }));
+  }
   const unknown = request.apps?.find((app) => !all.some(({ name }) => name === app));
   if (unknown !== undefined) throw new ShoalError('not-found', msg('stopped-stacks.no-app', { stack, app: unknown }));
 

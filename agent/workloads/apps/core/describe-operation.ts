@@ -21,6 +21,7 @@ const states = {
   created: 'running',
   started: 'running',
   healthy: 'done',
+  stopped: 'done',
   backoff: 'waiting',
   failed: 'failed',
   removing: 'running',

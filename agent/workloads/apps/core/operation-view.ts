@@ -114,7 +114,7 @@ function rollingProgress(
   );
   const leaving = containers.filter((c) => c.phase === 'removing').map(stepOf);
   const steps = [...keep.map(stepOf), ...waiting, ...unplaced, ...leaving].sort(byReplica);
-  return { steps, done: steps.filter(({ step }) => step === 'healthy').length, total: replicas };
+  return { steps, done: steps.filter(isSettledStep).length, total: replicas };
 }
 
 /** Matches the containers of the operation's app in a cluster, except on hosts that are dead or have left. */
@@ -195,7 +195,7 @@ function running(
   const goneCount = Math.max(0, (record.toRemove ?? 0) - surplus.length);
   const gone = Array.from({ length: goneCount }, (): ReplicaStep => ({ replica: free(), step: 'removed' }));
   const steps = [...keep.map(stepOf), ...waiting, ...leaving, ...gone].sort(byReplica);
-  const done = steps.filter(({ step }) => step === 'healthy' || step === 'removed').length;
+  const done = steps.filter((each) => isSettledStep(each) || each.step === 'removed').length;
   return { steps, done, total: steps.length };
 }
 
@@ -244,17 +244,20 @@ function reasonOf({ reason, health, ready, phase }: LocatedContainer): Detail | 
 }
 
 /** All replicas were ready when the operation succeeded, even if the latest report of their host has not arrived here yet. */
-const reached = ({ replica, id, hostId, hostName }: LocatedContainer): ReplicaStep => ({
+const reached = ({ replica, id, hostId, hostName, wanted }: LocatedContainer): ReplicaStep => ({
   replica,
   containerId: id,
   hostId,
   hostName,
-  step: 'healthy',
+  step: wanted === 'stopped' ? 'stopped' : 'healthy',
 });
 
-/** A container that a user stopped counts as `healthy`, as it does for the controller. */
+/** A container that a user stopped counts as done, as it does for the controller. */
+const isSettledStep = ({ step }: ReplicaStep): boolean => step === 'healthy' || step === 'stopped';
+
 function stepName(container: LocatedContainer): ReplicaStep['step'] {
-  if (container.ready || container.wanted === 'stopped') return 'healthy';
+  if (container.wanted === 'stopped') return 'stopped';
+  if (container.ready) return 'healthy';
   switch (container.phase) {
     case 'claimed':
       return 'reserved';
@@ -284,6 +287,7 @@ function stepName(container: LocatedContainer): ReplicaStep['step'] {
 /** Ranks steps from most to least advanced. A failed container represents its replica only until it is replaced. */
 const rank: Record<ReplicaStep['step'], number> = {
   healthy: 0,
+  stopped: 0,
   started: 1,
   waiting: 1,
   created: 2,

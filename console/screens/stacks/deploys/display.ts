@@ -5,11 +5,12 @@ import { linkTo } from '../../../store/link.ts';
 import { stackText } from '../../../text/stack-text.ts';
 import { language } from '../../../text/text.ts';
 
-export const stackTones: Readonly<Record<Exclude<Stack['status'], 'deployed'> | 'waiting', Tone>> = {
+export const stackTones: Readonly<Record<Exclude<Stack['status'], 'deployed'> | 'waiting' | 'cancelled', Tone>> = {
   deploying: 'busy',
   removing: 'busy',
   waiting: 'warn',
   failed: 'bad',
+  cancelled: 'idle',
   empty: 'idle',
   'in-bin': 'idle',
 };

@@ -34,6 +34,8 @@ export interface StoredStack {
   readonly settings?: GitSettings | undefined;
   /** Whether one of its deploys has worked. */
   readonly hasWorked?: boolean;
+  /** The connection variable that its crashing app lacks. */
+  readonly crashVariable?: string | undefined;
 }
 
 interface DraftFiles {

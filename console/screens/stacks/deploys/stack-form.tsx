@@ -1,10 +1,11 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { isBeforeFirstSuccess } from '../../../../protocol/data/add-postgres.ts';
+import { crashVariableOf, isBeforeFirstSuccess } from '../../../../protocol/data/add-postgres.ts';
 import { hasNewToken } from '../../../../protocol/stacks/build-settings.ts';
 import { call } from '../../../api/client.ts';
 import { problemOf, unlessMissing } from '../../../api/problem.ts';
 import { DraftStore } from '../../../store/draft-store.ts';
 import { useAsync } from '../../../store/resource.ts';
+import { route } from '../../../store/router.ts';
 import { useUnloadWarning } from '../../../store/use-unload-warning.ts';
 import { buildText } from '../../../text/build-text.ts';
 import { newText } from '../../../text/new-text.ts';
@@ -64,15 +65,22 @@ export function StackForm({ name }: { readonly name: string }) {
 async function openDraft(name: string): Promise<StackDraft> {
   const earlier = drafts.find(name);
   const params = { stack: name };
-  const [source, git, stack] = await Promise.all([
+  const [source, git, stack, problems] = await Promise.all([
     unlessMissing(call('getStackSource', { params })),
     unlessMissing(call('getGitStack', { params })),
     unlessMissing(call('getStack', { params })),
+    unlessMissing(call('listProblems', { query: params })),
   ]);
   const fresh = newDraft(name, { source, settings: git?.settings, hasWorked: !isBeforeFirstSuccess(stack) });
   const baseOf = ({ stored }: StackDraft) => JSON.stringify([stored.source?.deploy, stored.settings, stored.hasWorked]);
   // An older draft would undo what has been deployed since.
-  return earlier !== undefined && baseOf(earlier) === baseOf(fresh) ? earlier : fresh;
+  const draft = earlier !== undefined && baseOf(earlier) === baseOf(fresh) ? earlier : fresh;
+  return {
+    ...draft,
+    stored: { ...draft.stored, crashVariable: crashVariableOf(problems?.items ?? []) },
+    // The button of a problem opens the form with this choice.
+    ...(route.value.query.get('add') === 'postgres' && { wantsPostgres: true }),
+  };
 }
 
 const needsKey = (draft: StackDraft): boolean =>
@@ -96,8 +104,8 @@ async function reviewDraft(draft: StackDraft): Promise<Review> {
       body: { value: git.token },
     });
   const review = await plan(draft);
-  const route = wantsUrl && review.plan.suggestedRoute;
-  return route ? plan({ ...draft, routes: `${routes}\n${route.app}=${route.port}` }) : review;
+  const added = wantsUrl && review.plan.suggestedRoute;
+  return added ? plan({ ...draft, routes: `${routes}\n${added.app}=${added.port}` }) : review;
 }
 
 const isRefusal = (error: unknown): boolean => JSON.stringify(problemOf(error)).includes('"build-source.denied"');

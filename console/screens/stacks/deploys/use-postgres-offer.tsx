@@ -25,6 +25,7 @@ export function usePostgresOffer({ draft, onChange }: DraftProps) {
       isFirst: !stored.hasWorked && isFromGit(draft),
       linkedVariables,
       unsetVariables: unsetVariablesOf(review),
+      crashVariable: stored.crashVariable,
       notices: review?.plan.notices ?? [],
       images: review?.plan.apps.map(({ image }) => image) ?? [],
     });

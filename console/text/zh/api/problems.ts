@@ -23,6 +23,7 @@ export const problems: Record<keyof typeof english, string> = {
   'problems.role-conflict': '{container} 声明了角色 {role}，而 {app} 的另一个副本已担任该角色。请检查应用是否发生脑裂',
   'problems.operation-failed': '{operation} 失败',
   'problems.deploy-failed': '堆栈 {stack} 的部署 {number} 失败',
+  'problems.deploy-cancelled': '堆栈 {stack} 的部署 {number} 已取消',
   'problems.push-failed': '堆栈 {stack} 的部署 {number}（提交 {commit}）失败',
   'problems.rolled-back': '{failure}，已回滚',
   'problems.deploy-waiting': '在成员确认计划之前，提交 {commit} 不会部署到堆栈 {stack}',
@@ -46,6 +47,10 @@ export const problems: Record<keyof typeof english, string> = {
   'problems.app-runs': '应用正在运行版本 {version}',
   'problems.fix-and-deploy': '请修正错误中指出的问题，然后重新部署',
   'problems.fix-and-push': '请修正错误中指出的问题，然后推送新的提交',
+  'problems.add-postgres': '请添加 PostgreSQL，应用将通过 {env} 获得连接字符串；也可以自行设置 {env}',
+  'problems.link-postgres':
+    '添加 PostgreSQL：shoal db create {stack}/postgres --engine postgres。然后关联它：shoal db link {stack}/postgres {stack}/{app} --env {env}',
+  'problems.deploy-again': '如果仍需要这些更改，请重新部署',
   'problems.fix-app': '请修正应用输出中指出的问题，或回滚到正常的版本',
   'problems.fix-target': '请恢复备份目标的连接，或更正其地址和密钥',
   'problems.fix-backup': '请修正错误中指出的问题，然后创建备份',

@@ -10,6 +10,9 @@ export const stoppedStacks: Record<keyof typeof english, string> = {
   'stopped-stacks.routes-taken': '以下路由的地址已被其他堆栈占用，因此未恢复：{routes}',
   'stopped-stacks.quota-of-bin': '回收站中的堆栈也计入配额：{stacks}。要清空回收站，请运行：shoal stack rm --bin',
   'stopped-stacks.no-app': '堆栈“{stack}”没有应用“{app}”。要列出其应用，请运行：shoal ls {stack}',
+  'stopped-stacks.empty': '堆栈“{stack}”没有应用。要部署它，请运行：shoal stack deploy {stack}',
+  'stopped-stacks.not-deployed':
+    '堆栈“{stack}”没有应用，因为上次部署未成功。要查看原因，请运行：shoal stack show {stack}。要重试，请运行：shoal stack deploy {stack}',
   'stopped-stacks.no-replicas':
     '那里没有部署副本，而任务不能以这种方式启动或停止。要列出应用，请运行：shoal ls {stack}',
   'stopped-stacks.databases-kept':

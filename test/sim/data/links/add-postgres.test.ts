@@ -43,6 +43,23 @@ it('offers it again after a first deploy that crashed after its rollout', async 
   await cli('stack rm crashed --yes');
 });
 
+it.each([
+  ['lacking', 'DATABASE_URL', 20],
+  ['early', 'DB_URL', 0],
+])('is the next step for %s, whose output says that %s is missing', async (stack, name, seconds) => {
+  const command = `[sh, -c, "echo KeyError: ${name}; sleep ${seconds}; exit 1"]`;
+  await attempt(`up ${stack}`, { files: composeOf(`restart: always, command: ${command}`) });
+  await mesh.advance(90_000);
+  expect(await cli(`stack show ${stack}`)).toMatch(
+    new RegExp(`fix: +Add PostgreSQL.*${name}.*\\n.*next: +shoal stack deploy ${stack} --add-postgres`),
+  );
+  await attempt(`stack deploy ${stack} --add-postgres`);
+  expect(valuesOf(stack, name).at(-1)).toEqual(urlOf(stack));
+  await mesh.advance(90_000);
+  expect(await cli(`stack show ${stack}`)).not.toContain('Add PostgreSQL');
+  await cli(`stack rm ${stack} --yes`);
+});
+
 it('restarts the apps of a running stack that only read the variable', async () => {
   await cli('up declined --add-postgres', plain);
   expect(valuesOf('declined')).toEqual([undefined, urlOf('declined')]);

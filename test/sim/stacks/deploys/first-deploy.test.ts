@@ -41,6 +41,13 @@ describe('a stack whose first deploy has failed', async () => {
     expect(await cli('logs logged --previous')).toContain('no database');
   });
 
+  it('says why it serves no route, and why nothing can be started', async () => {
+    await fails('up idle --route web=idle.test:80', { files });
+    for (const line of ['route ls idle', 'route ls idle/web'])
+      expect(await cli(line)).toMatch(/no routes are served.*idle.*next deploy/s);
+    expect(await fails('start idle')).toMatch(/has no apps, because .* shoal stack deploy idle/s);
+  });
+
   it('can be removed', async () => {
     await fails('up gone', { files, env: { A: 'given' } });
     await cli('stack rm gone --yes');

@@ -66,7 +66,7 @@ describe('the step of a container', () => {
     ['starting', { phase: 'starting', ready: false, engineId: 'e' }, 'started'],
     ['running, not healthy yet', { phase: 'running', ready: false, health: 'starting' }, 'started'],
     ['running and ready', { phase: 'running' }, 'healthy'],
-    ['stopped by a user', { phase: 'stopped', ready: false, wanted: 'stopped' }, 'healthy'],
+    ['stopped by a user', { phase: 'stopped', ready: false, wanted: 'stopped' }, 'stopped'],
     ['stopped by itself', { phase: 'stopped', ready: false }, 'started'],
     ['waiting to be restarted', { phase: 'backoff', ready: false }, 'backoff'],
     ['failed', { phase: 'failed', ready: false }, 'failed'],
