@@ -120,7 +120,7 @@ it('applies the rest with --skip-unknown, and prunes nothing from a list that ha
 it('takes a host with the name of a protocol', async () => {
   const input = 'stacks: {own: {apps: {web: {routes: {http: {targetPort: 80}, tcp/docs: {targetPort: 80}}}}}}';
   const { output } = await attempt('apply -f - --dry-run', { input });
-  expect(output).toMatch(/it serves http:\/\/http\n.*it serves http:\/\/tcp\/docs/s);
+  expect(output).toMatch(/it serves https:\/\/http\n.*it serves https:\/\/tcp\/docs/s);
 });
 
 it('says who has the address of a route that the stack lacks, and does not try to take it', async () => {
