@@ -3,6 +3,8 @@ import { exitCodes } from '../../../../protocol/errors.ts';
 import type { DomainCheck } from '../../../../protocol/schemas/traffic/domain-check.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { awaitsNextTry } from '../../../../protocol/stacks/stack-parts.ts';
+import { addressesGuardedBy } from '../../../../protocol/traffic/guarded-addresses.ts';
 import { routeNameOf } from '../../../../protocol/traffic/route-name.ts';
 import { policyPathOf, ruleNamesOf } from '../../../../protocol/traffic/route-policies.ts';
 import type { RouteSettings } from '../../../../protocol/traffic/route-settings.ts';
@@ -179,11 +181,23 @@ function addRouteCommands(program: Command, handle: Handle): void {
   );
 }
 
+const NO_ROUTES = 'no routes; to add one: shoal route add STACK/APP PORT';
+
+/** Says why a list of routes is empty. Those of a first deploy that was undone exist only in the stack's source. */
+async function explainNoRoutes(api: Api, scope: string | undefined): Promise<string> {
+  const stacks = await api.list('listStacks');
+  const stack = stacks.find((each) => (scope ?? each.name) === each.name && awaitsNextTry(each))?.name;
+  if (stack === undefined) return NO_ROUTES;
+  return `no routes are served, because no deploy of stack ${stack} has succeeded; it keeps its routes for the next deploy: shoal stack deploy ${stack}`;
+}
+
 async function listRoutes(session: Session, _flags: object, [scope]: readonly string[]): Promise<void> {
   const filter = parseAppFilter(scope);
   const api = await session.api();
   const routes = await api.list('listRoutes', { query: { ...filter, stats: session.options.quiet !== true } });
-  session.table(routeColumns, routes, ({ id }) => id, 'no routes; to add one: shoal route add STACK/APP PORT');
+  const isExplained = routes.length === 0 && session.options.json !== true && session.options.quiet !== true;
+  const empty = isExplained ? await explainNoRoutes(api, filter.stack) : NO_ROUTES;
+  session.table(routeColumns, routes, ({ id }) => id, empty);
   const missing = new Set(routes.flatMap(({ stats }) => stats?.missing ?? []));
   if (missing.size > 0) session.info(`traffic is incomplete: no response from ${[...missing].join(', ')}`);
   if (session.options.json !== true && session.options.quiet !== true) printWarnings(session, routes);
@@ -198,6 +212,8 @@ function isNamedBy(route: Route, text: string): boolean {
   const parsed = parseRoute(text);
   const names = [id, `${stack}/${app}`, host === undefined ? `${protocol}/${port}` : `${host}${path}`];
   if (protocol === 'tls') names.push(`tls/${host}`);
+  const automaticName = host === undefined ? routeNameOf(route) : undefined;
+  if (automaticName !== undefined) names.push(`${automaticName}${path}`);
   return names.includes(text) || (parsed.ok && formatRoute(parsed.route) === formatRoute(route));
 }
 
@@ -354,6 +370,9 @@ async function removeRoute(session: Session, flags: ConfirmFlags, args: readonly
   const api = await session.api();
   const route = await findRoute(api, args);
   const what = `route ${routeText(route)} of ${route.stack}/${route.app}`;
+  const ofApp = await api.list('listRoutes', { query: { stack: route.stack, app: route.app } });
+  for (const address of addressesGuardedBy(route, ofApp))
+    session.warn(`${address} takes its access rules from this route, and is open without them`);
   await confirm(session, flags, positionals(args)[0], `This removes the ${what}. Its URL stops working.`);
   await api.call('deleteRoute', { params: paramsOf(route) });
   session.done(`${what} removed`);

@@ -35,6 +35,19 @@ describe('a stack whose first deploy has failed', async () => {
     expect(envOf('unset')).toEqual({ A: 'given' });
   });
 
+  it('has the logs of the apps that it no longer has', async () => {
+    await fails('up logged', { files: composeOf(exitsAfter(0)) });
+    expect(await cli('logs logged')).toContain('shoal logs logged --history');
+    expect(await cli('logs logged --previous')).toContain('no database');
+  });
+
+  it('says why it serves no route, and why nothing can be started', async () => {
+    await fails('up idle --route web=idle.test:80', { files });
+    for (const line of ['route ls idle', 'route ls idle/web'])
+      expect(await cli(line)).toMatch(/no routes are served.*idle.*next deploy/s);
+    expect(await fails('start idle')).toMatch(/has no apps, because .* shoal stack deploy idle/s);
+  });
+
   it('can be removed', async () => {
     await fails('up gone', { files, env: { A: 'given' } });
     await cli('stack rm gone --yes');
