@@ -49,7 +49,7 @@ export const notShared = {
   'a cache or a list of recent items, which forgets the oldest': `
     adoption/adopted-host:RESTARTS_MAX
     access/http-client:SERVERS_MAX
-    terminal/revocation-checks:REMEMBERED_MAX mesh/merged-view:FLOORS_MAX mesh/draft:DERIVED_MAX
+    archives/archive-store:CHECKS_MAX terminal/revocation-checks:REMEMBERED_MAX mesh/merged-view:FLOORS_MAX mesh/draft:DERIVED_MAX
     machine-pools/machine-requests:DEMANDS_MAX events/event-recorder:HELD_MAX
     apps/granted-ticks:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX
     http/list-changes:CHANGES_MAX http/list-changes:REMOVED_MAX registry/audited-gate:RECENT_LOGINS_MAX registry/auth-cache:CACHE_MAX
@@ -142,7 +142,8 @@ export const notShared = {
     teams/approvals:NEEDS_ASKED_MAX teams/isolation-guard:GRANTS_SENT_MAX terminal/bridge-socket:UNSENT_BYTES_MAX terminal/find-end-reason:POLLS_MAX
     terminal/shell-session:INPUTS_MAX volumes/helper-containers:CONNECTIONS_MAX
     backups/last-with-data:KEPT_MAX volumes/local-point-in-time:LIVE_PASSES_MAX
-    backups/indexed-tar:TARGETS_BYTES_MAX
+    backups/indexed-tar:TARGETS_BYTES_MAX backups/tar-index:BLOCK_BYTES_MAX backups/draft-repository:UNREPLICATED_MAX
+    backups/rest-server:LOCK_BYTES_MAX backups/rest-server:LOCKS_MAX backups/rest-server:CONNECTIONS_MAX
     backups/tar-index:INDEX_BYTES_MAX metrics/paths:ROUTE_PATHS_MAX metrics/ring-file:UNWRITTEN_POINTS_MAX metrics/ring-file:WAITING_MAX
     standbys/succession:RETIRED_MAX databases/container-tasks:DUMP_BYTES_MAX databases/databases:OLD_COPIES_MAX
     volumes/worker-calls:WRITES_PER_MINUTE_MAX

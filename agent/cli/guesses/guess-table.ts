@@ -142,7 +142,7 @@ export const GUESSES: readonly Guess[] = [
     flags: REMOVE,
     note: 'to only stop it: shoal stop {stack}',
   },
-  { typed: 'destroy|remove {stack?}', run: 'stack rm {stack}', flags: REMOVE },
+  { typed: 'destroy|remove|rm {stack?}', run: 'stack rm {stack}', flags: REMOVE },
   { typed: 'apps destroy|delete {stack?}', run: 'stack rm {stack}', flags: REMOVE },
 
   // Look
@@ -202,6 +202,7 @@ export const GUESSES: readonly Guess[] = [
   { typed: 'run {command}', run: RUN_JOB, flags: RUN, needsAppFlag: true, note: JOB_NOTE },
   { typed: 'run {stack} {command}', run: RUN_JOB, flags: RUN, note: JOB_NOTE },
   { typed: 'run {app} {command}', run: RUN_JOB, flags: RUN, note: JOB_NOTE },
+  { typed: 'cp {name} {args}', run: 'container cp {name} {args}', note: 'name a container as STACK/APP:PATH' },
 
   // Variables
   {
@@ -222,6 +223,8 @@ export const GUESSES: readonly Guess[] = [
   { typed: 'domains list|report {stack?}', run: 'route ls {stack}' },
   { typed: 'domains|certs add|set|create {stack?} {name}', run: ROUTE_ADD },
   { typed: 'domains|certs remove|delete {stack?} {name}', run: 'route rm {stack}/{app} {name}:{port}' },
+  { typed: 'maintenance on|enable {stack?}', run: 'route policy {stack}/{app} --maintenance' },
+  { typed: 'maintenance off|disable {stack?}', run: 'route policy {stack}/{app} --no-maintenance' },
   { typed: 'certs', run: 'cert ls' },
   { typed: 'certs list|report {stack?}', run: 'cert ls' },
   { typed: 'letsencrypt enable {stack?}', run: 'setting set acme --email EMAIL', note: 'it applies to all stacks' },

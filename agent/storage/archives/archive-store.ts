@@ -5,18 +5,20 @@ import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StoredArchive } from '../../../protocol/schemas/data/backups/stored-data.ts';
-import { formatBytesRoundedDown } from '../../../protocol/units.ts';
+import { formatBytes, formatBytesRoundedDown } from '../../../protocol/units.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { type Archive, counted } from '../../foundation/lib/archive-file.ts';
+import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';
 import type { SizedBlob } from '../../images/blobs/replication/replication.ts';
-import type { ArchiveSpace, ArchiveSpaceDeps } from './archive-space.ts';
+import type { ArchiveSpace, ArchiveSpaceDeps, RoomEstimate } from './archive-space.ts';
 import type { KeptArchive } from './core/kept-archives.ts';
 import { encrypt, KEY_BYTES, keyPurposeOf } from './encryption.ts';
 import { seedRecords } from './records.ts';
 
 const CHECK_BYTES = 16 * 1024 ** 2;
+const CHECKS_MAX = 256;
 
 export type ArchiveStoreDeps = ArchiveSpaceDeps & Pick<CatalogServices, 'cipher' | 'steward'>;
 
@@ -38,6 +40,8 @@ interface WriteOptions extends ArchiveOwner {
 export class ArchiveStore {
   readonly #deps: ArchiveStoreDeps;
   readonly #space: ArchiveSpace;
+  /** The result of `#spaceForBackups` at the last check for each stack. */
+  readonly #checkedBytes = new Map<string | undefined, number>();
 
   constructor(deps: ArchiveStoreDeps, space: ArchiveSpace) {
     this.#deps = deps;
@@ -58,6 +62,42 @@ export class ArchiveStore {
    */
   checkRoom(owner: ArchiveOwner, storedBytes: number): Promise<HostId[]> {
     return this.#requireRoom(owner, this.#describe(owner, storedBytes));
+  }
+
+  /**
+   * Estimates whether the blobs of a whole backup fit, which this host will write.
+   *
+   * @param workingBytes the disk space that this host needs besides
+   * @throws ShoalError quota-exceeded, disk-full
+   */
+  async checkRoomForAll(owner: ArchiveOwner, storedBytes: number, workingBytes: number): Promise<void> {
+    this.#requireQuota(owner, storedBytes);
+    dropOldest(this.#checkedBytes, CHECKS_MAX - 1);
+    this.#checkedBytes.set(owner.stack, await this.#spaceForBackups());
+    const writers = new Map([[this.#deps.meshBlobs.peers.hostId, workingBytes]]);
+    const room = (await this.estimateRoom())({ ...this.#describe(owner, storedBytes), writers });
+    if (room === undefined || storedBytes <= room.leftBytes) return;
+    throw new ShoalError('disk-full', msg('archives.needs', { size: formatBytes(storedBytes), reason: room.reason }));
+  }
+
+  /** Returns the disk space that other data, such as a temporary copy, has taken since `checkRoomForAll` for a stack. */
+  async takenSinceCheck(stack: string | undefined): Promise<number> {
+    return Math.max(0, (this.#checkedBytes.get(stack) ?? 0) - (await this.#spaceForBackups()));
+  }
+
+  async #spaceForBackups(): Promise<number> {
+    const { diskFreeBytes, backupBytes } = await this.#deps.blobs.usage();
+    return diskFreeBytes + backupBytes;
+  }
+
+  /** See `ArchiveSpace`. */
+  estimateRoom(): Promise<RoomEstimate> {
+    return this.#space.estimateRoom();
+  }
+
+  /** See `ArchiveSpace`. */
+  budgetBytes(): Promise<number> {
+    return this.#space.budgetBytes();
   }
 
   /** Resolves once a second host has a blob that a record keeps. @throws ShoalError disk-full, not-replicated */
@@ -109,14 +149,17 @@ export class ArchiveStore {
     return { storedBytes, team, isOfStack: stack !== undefined, isBudgeted: account === 'budget' };
   }
 
-  async #requireRoom({ stack, account, freedBytes = 0 }: ArchiveOwner, archive: KeptArchive): Promise<HostId[]> {
-    if (account === 'quota' && stack !== undefined) {
-      // Seeds and backups have one quota, so a seed stands in for the record. The steward checks the real one.
-      const value = { stack, archive: { storedBytes: archive.storedBytes - freedBytes } };
-      const refusal = this.#deps.steward.refusalOf([{ key: seedRecords.key(stack, 'new'), value }]);
-      if (refusal !== undefined) throw new ShoalError(refusal.code, refusal.codedDetail);
-    }
+  async #requireRoom(owner: ArchiveOwner, archive: KeptArchive): Promise<HostId[]> {
+    this.#requireQuota(owner, archive.storedBytes);
     return this.#space.requireRoom(archive);
+  }
+
+  #requireQuota({ stack, account, freedBytes = 0 }: ArchiveOwner, storedBytes: number): void {
+    if (account !== 'quota' || stack === undefined) return;
+    // Seeds and backups have one quota, so a seed stands in for the record. The steward checks the real one.
+    const value = { stack, archive: { storedBytes: storedBytes - freedBytes } };
+    const refusal = this.#deps.steward.refusalOf([{ key: seedRecords.key(stack, 'new'), value }]);
+    if (refusal !== undefined) throw new ShoalError(refusal.code, refusal.codedDetail);
   }
 }
 

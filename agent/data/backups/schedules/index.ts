@@ -22,6 +22,7 @@ import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { leftOutOf } from '../core/coverage.ts';
+import { withoutLostData } from '../core/lost-data.ts';
 import { backupOperation } from '../core/operations.ts';
 import { drillResultsOf, nextDrillMs } from '../drills/core/results.ts';
 import { drillRecords } from '../drills/records.ts';
@@ -30,8 +31,8 @@ import type { SchedulesApi } from './api.ts';
 import { nextBackupMs } from './core/due.ts';
 import { scheduleOf, setSchedule } from './core/schedules.ts';
 import type { SchedulesDeps } from './deps.ts';
-import { firstVolumeNotes, planNotes, removalNotes, risksOf } from './notices.ts';
-import { findOverdueBackups } from './problems.ts';
+import { firstVolumeNotes, planNotes, removalNotes, risksOf, roomNotes } from './notices.ts';
+import { findScheduleProblems } from './problems.ts';
 import {
   meshScheduleRecord,
   meshStateRecord,
@@ -88,7 +89,7 @@ function describeSchedule(deps: SchedulesDeps, stack: string | undefined): Backu
     ...(drillMs < Infinity && { nextDrillAt: timestamp({ nowMs: drillMs }) }),
     drills: stack ? drillResultsOf(records, stack) : [],
     leftOut: stacks.flatMap((each) => leftOutOf(records, each, hostPaths, hostsOf)),
-    notices: risksOf(deps, stack).map((risk) => toDetail(risk, 1_024)),
+    notices: [...risksOf(deps, stack), ...roomNotes(deps, stack)].map((risk) => toDetail(risk, 1_024)),
   };
 }
 
@@ -96,8 +97,8 @@ function describeSchedule(deps: SchedulesDeps, stack: string | undefined): Backu
 export function createSchedulesModule(base: Omit<SchedulesDeps, 'records'>) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const { records, catalog } = deps;
-  const byVolume = new RecordIndex(catalog, backupRecords.prefix(), ({ volumes, cause }) =>
-    cause === 'upload' ? [] : volumes.map(({ stack, name }) => `${stack}/${name}`),
+  const byVolume = new RecordIndex(catalog, backupRecords.prefix(), (record) =>
+    record.cause === 'upload' ? [] : withoutLostData(record).volumes.map(({ stack, name }) => `${stack}/${name}`),
   );
   runSchedules(deps);
   const backupSchedules: SchedulesApi['backupSchedules'] = {
@@ -108,9 +109,9 @@ export function createSchedulesModule(base: Omit<SchedulesDeps, 'records'>) {
     of: (stack) => describeSchedule(deps, stack),
   };
   const adds: Implementations<typeof schedulesModule.adds> = {
-    problemCheck: findOverdueBackups,
+    problemCheck: findScheduleProblems,
     stackBackups: {
-      take: backUpForRelease,
+      take: (...args) => backUpForRelease(deps, ...args),
       takenBy: (operationIds) =>
         operationIds
           .map((id) => readOperation(records, id))
