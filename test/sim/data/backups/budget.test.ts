@@ -163,7 +163,7 @@ it('gives up the backup at which the log archive starts last', () =>
       value: { ...value, volumes: value.volumes.map((each) => ({ ...each, database: { name: 'db' } })) },
     }));
     const volume = bases[0]?.value.volumes[0]?.name;
-    const chain = { volume, sinceMs: Date.parse(second?.takenAt ?? ''), end: { completeMs: mesh.clock.nowMs() } };
+    const chain = { volume, sinceMs: Date.parse(second?.takenAt ?? ''), end: { completeMs: Infinity } };
     const view = overlay(records, [
       ...bases,
       { key: walArchiveRecords.key('shop', 'db'), value: { stack: 'shop', database: 'db', chains: [chain] } },
