@@ -909,6 +909,7 @@ export const en = {
   'operation.until': 'until {time} at the latest',
   'step.interrupted': 'interrupted',
   'operation.attempt': 'attempt {count}',
+  'operation.timeLeft': '{duration} left',
   'operation.step': 'Step',
   'operation.steps': 'Steps',
   'operation.subject': 'Target',

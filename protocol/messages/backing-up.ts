@@ -22,8 +22,12 @@ export const backingUp = {
     'The backup of a stack can have at most {max} volumes. Select some with "shoal backup create --only", leave some out with "shoal volume set --no-backup", or split the stack.',
   'backing-up.too-large':
     'Stack "{stack}" has too many volumes for one backup to these places. Use fewer places, or split the stack.',
-  'backing-up.use-stop-or-live':
-    '{reason} Or let backups stop the app, with "shoal volume set --backup-mode stop". The mode "live" reads the files while the app writes.',
+  'backing-up.choices':
+    '{reason} To back up {names}, put the volumes of Docker on XFS, where a copy needs little time and space. Or let backups stop the app, with "shoal volume set --backup-mode stop".',
+  'backing-up.or-adopt':
+    '{choices} Or run "shoal db adopt {app}", so that PostgreSQL is backed up without a pause or a copy.',
+  'backing-up.paused-in-vain':
+    '{count} scheduled backups in a row have interrupted the apps of {volume} and then failed, so schedules leave them alone until {until}. To see the error, run "shoal backup create {stack}". If that succeeds, the schedule continues.',
   'backing-up.no-container':
     'No running container mounts the volume, so the command did not run. Start the app, or back up without a command.',
   'backing-up.not-in-place': 'The volume could not be stored in {names}.',

@@ -13,6 +13,7 @@ export const calls = {
   'calls.audit.search': 'searching the audit log',
   'calls.autoscale.load': 'reporting the load of its containers',
   'calls.autoscale.status': 'reporting the status of autoscalers',
+  'calls.backups.check-restic': 'looking for restic',
   'calls.backups.check-room': 'checking the space for a backup',
   'calls.backups.copy-path': 'backing up a host path',
   'calls.backups.copy-volumes': 'backing up volumes',

@@ -116,6 +116,8 @@ export const volumes = {
     'Container {container} writes to the volume, and Shoal does not manage it. Stop it first.',
   'volumes.pause-too-short':
     'The latest changes to the volume could not be copied within a pause of {seconds} s. The app is running again. Try again when it writes less.',
+  'volumes.pause-would-not-fit':
+    'Copying the latest changes to the volume takes about {needed} s, but only {seconds} s fit in a pause. The app was not paused.',
   'volumes.not-resumed':
     'Docker has not resumed container {container} after its volume was copied. Shoal keeps trying. If it stays paused, end any process named "runc exec" on its host, or restart Docker there.',
   'volumes.pause-disturbed':

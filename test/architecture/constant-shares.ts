@@ -140,7 +140,7 @@ export const notShared = {
     ssh/connection:SESSIONS_MAX ssh/run-shell:SIZE_MAX ssh/serve-socket:LOGIN_BYTES_MAX ssh/serve-socket:UNSENT_BYTES_MAX
     teams/approvals:NEEDS_ASKED_MAX teams/isolation-guard:GRANTS_SENT_MAX terminal/bridge-socket:UNSENT_BYTES_MAX terminal/find-end-reason:POLLS_MAX
     terminal/shell-session:INPUTS_MAX volumes/helper-containers:CONNECTIONS_MAX
-    backups/last-with-data:KEPT_MAX volumes/local-point-in-time:LIVE_PASSES_MAX
+    backups/last-with-data:KEPT_MAX backups/pauses:PAUSES_IN_VAIN_MAX volumes/live-passes:PASSES_MAX volumes/live-passes:USUAL_PASSES_MAX
     backups/indexed-tar:TARGETS_BYTES_MAX
     backups/tar-index:INDEX_BYTES_MAX metrics/paths:ROUTE_PATHS_MAX metrics/ring-file:UNWRITTEN_POINTS_MAX metrics/ring-file:WAITING_MAX
     standbys/succession:RETIRED_MAX databases/container-tasks:DUMP_BYTES_MAX databases/databases:OLD_COPIES_MAX

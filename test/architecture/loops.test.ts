@@ -13,7 +13,7 @@ const allowed = {
     foundation/operations/host-tasks foundation/docker/dockerode/pull-image inspection/files/mesh-files foundation/http/event-stream images/registry/mesh-registry images/registry/server/request-context
     images/registry/upstream-images images/registry/upstream/stall-watch inspection/logs/access/access-reader inspection/ssh/container-gate inspection/terminal/bridge-socket
     data/backups/restore/restore-image
-    data/backups/places/restic/restic-place storage/volumes/local-point-in-time storage/volumes/rsync/local-clones storage/volumes/rsync/transfer-server
+    data/backups/places/restic/restic-place storage/volumes/rsync/local-clones storage/volumes/rsync/transfer-server
     storage/volumes/workers/step-client workloads/apps/power-container`,
   'a host task that waits for a service outside the agent': 'fleet/releases/host-upgrader',
   'garbage collection, which belongs to the process': 'foundation/lib/collect-when-quiet',

@@ -2,7 +2,7 @@ import type { Hold, StepRow } from '../../../protocol/foundation/step-rows.ts';
 import { holdOf } from '../../../protocol/foundation/step-rows.ts';
 import type { AppOperation, Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Step } from '../../../protocol/schemas/foundation/operation-step.ts';
-import { formatBytes } from '../../../protocol/units.ts';
+import { formatBytes, formatDuration } from '../../../protocol/units.ts';
 import { printableLine } from './format.ts';
 import { amount, sources } from './progress.ts';
 
@@ -15,11 +15,13 @@ export const titleOfStep = ({ title }: Step): string => printableLine(title.deta
 export const hostsOf = ({ hostName = '', toHostName }: Step): string =>
   printableLine(toHostName === undefined ? hostName : `${hostName} -> ${toHostName}`);
 
-/** Returns how much a step has transferred, such as `34/120 MB from 2 hosts`, or an empty string. */
-export function amountOf({ bytes = 0, totalBytes = 0, peers = 0 }: Step): string {
+/** Returns how much a step has transferred, such as `34/120 MB from 2 hosts` or `34/120 MB, 2 MiB/s, 41s left`, or an empty string. */
+export function amountOf({ bytes = 0, totalBytes = 0, peers = 0, bytesPerS, leftMs }: Step): string {
   if (bytes + totalBytes === 0) return '';
   const progress = { bytes, totalBytes, peers };
-  return (totalBytes === 0 ? formatBytes(bytes) : amount(progress)) + sources(progress);
+  const done = (totalBytes === 0 ? formatBytes(bytes) : amount(progress)) + sources(progress);
+  const speed = [bytesPerS && `${formatBytes(bytesPerS)}/s`, leftMs && `${formatDuration(leftMs)} left`];
+  return [done, ...speed].filter(Boolean).join(', ');
 }
 
 /** Returns a line such as `Create volume data: done`, or `shop/web/0 on h1 pulling 34/120 MB` for a step that has a phase. */

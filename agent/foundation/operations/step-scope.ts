@@ -16,6 +16,7 @@ import { pause } from '../lib/pause.ts';
 import { errorOf, readOperation } from './core/lifecycle.ts';
 import type { StepChange } from './core/steps.ts';
 import { childrenChange, detailChange, findStep, isActive, stepTitle, TIMEOUT_MS, withStep } from './core/steps.ts';
+import { rateOf, type Sample, withSample } from './core/transfer-rate.ts';
 import type { HostTask, Progress, Silence } from './host-tasks.ts';
 import type { Place, RunContext, StepOptions } from './steps.ts';
 import { LONG_TIMEOUT, StepRunner, USUAL_TIMEOUT } from './steps.ts';
@@ -72,6 +73,7 @@ export class StepScope extends Steps implements Disposable {
   #cancelTimer: (() => void) | undefined;
   /** The number of waits and inner steps under way. */
   #untimed = 0;
+  #samples: readonly Sample[] = [];
 
   constructor(context: RunContext, place: Place, timeoutMs: number) {
     const timeout = new AbortController();
@@ -105,6 +107,9 @@ export class StepScope extends Steps implements Disposable {
   /** Shows what the step is doing, and restarts its time limit if that has changed. Call it as often as you like. */
   progress({ status, ...amounts }: Progress): void {
     if (this.#update({ ...amounts, ...(status && detailChange(status)) })) this.#restartTimer();
+    if (amounts.bytes === undefined) return;
+    this.#samples = withSample(this.#samples, { atMs: this.context.clock.monotonicMs(), bytes: amounts.bytes });
+    this.#update({ bytesPerS: rateOf(this.#samples) });
   }
 
   /**

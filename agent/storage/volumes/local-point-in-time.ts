@@ -1,20 +1,17 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CopyFacts } from '../../../protocol/schemas/storage/volume.ts';
-import { pause } from '../../foundation/lib/pause.ts';
 import type { VolumesContext } from './context.ts';
 import { type Barrier, CopyBarriers } from './copy-barriers.ts';
 import { readVolume } from './core/copies.ts';
+import { type LivePass, nextPass, SHORT_PASS_MS } from './core/live-passes.ts';
 import type { LocalCopies } from './local-copies.ts';
 import type { Captured, FrozenVolume, PointInTime, PointInTimeCopy, TakeOptions, VolumeRef } from './point-in-time.ts';
 import type { StagedTransfer, VolumeClone } from './volume-files.ts';
-import { type Paused, WriterPauses } from './writer-pauses.ts';
+import { AGENT_MS, type Paused, WriterPauses } from './writer-pauses.ts';
 
-/** Passes are repeated while the app runs, until one is this short, is hardly shorter than the last, or the limit is reached. */
-const SHORT_PASS_MS = 500;
-const SHRINK_FACTOR = 0.75;
-const LIVE_PASSES_MAX = 5;
-const PROGRESS_MS = 2_000;
-/** Measuring the progress takes at most one part in this many of the time. */
-const PROGRESS_SHARE = 10;
+/** Leaves Docker time to pause and resume the containers. */
+const LAST_PASS_MAX_MS = AGENT_MS - 1_000;
 /** How long a host waits for the others: to copy their volumes, to get their turn, and to stop their containers. */
 const COPY_MS = 12 * 3_600_000;
 const TURN_MS = 3 * 60_000;
@@ -22,7 +19,9 @@ const STOP_MS = 15 * 60_000;
 
 /** The passes over all volumes of one copy. */
 interface Passes {
-  live(): Promise<void>;
+  live(): Promise<Omit<LivePass, 'tookMs'>>;
+  /** Checks whether the last pass must fit in a pause. */
+  needsPause(): Promise<boolean>;
   final(signal: AbortSignal): Promise<void>;
 }
 
@@ -50,7 +49,9 @@ export class LocalPointInTime implements PointInTime {
     const stage = async (isFinal: boolean, passSignal: AbortSignal) =>
       void (await Promise.all(transfers.map((transfer) => transfer.stage(isFinal, passSignal))));
     const live = () => stage(false, signal);
-    await this.#converge({ live });
+    // A standby's stage is not measured, and is never refused.
+    const unmeasured = { workMs: 0, spareBytes: 0 };
+    await this.#converge({ live: () => live().then(() => unmeasured), needsPause: async () => false });
     // Each volume is confirmed from before this instant until after it, so they also match each other.
     const atMs = clock.monotonicMs();
     if ((await Promise.all(transfers.map((transfer) => transfer.confirm()))).every(Boolean))
@@ -79,13 +80,9 @@ export class LocalPointInTime implements PointInTime {
     for (const source of sources)
       pairs.push({ source, clone: stack.use(await volumeFiles.clone(source.dockerName, signal)) });
     const clones = pairs.map(({ clone }) => clone);
-    const passes: Passes = {
-      async live() {
-        for (const clone of clones) await clone.update(false, signal);
-      },
-      final: async (limited) => void (await Promise.all(clones.map((clone) => clone.update(true, limited)))),
-    };
-    await this.#reporting(clones, options.onProgress, () => this.#converge(passes));
+    const needsPause = async () => !options.stop && (await this.#pauses.hasWriters(sources, signal));
+    const passes: Passes = { ...passesOver(clones, options.onProgress, signal), needsPause };
+    await this.#converge(passes);
     await this.#awaitOthers(barrier, passes, signal);
     const { pausedAtMs, pausedMs } = await (options.stop
       ? this.#finishStopped(sources, barrier, passes, signal)
@@ -123,33 +120,22 @@ export class LocalPointInTime implements PointInTime {
     return copies;
   }
 
-  async #converge(passes: Pick<Passes, 'live'>): Promise<void> {
+  /** Repeats passes until the last one is as short as it gets. @throws ShoalError if that would not fit in the pause or on the disk */
+  async #converge(passes: Omit<Passes, 'final'>): Promise<void> {
     const { clock } = this.#context;
-    let lastMs = Number.POSITIVE_INFINITY;
-    for (let count = 0; count < LIVE_PASSES_MAX; count++) {
+    const measured: LivePass[] = [];
+    for (;;) {
       const startMs = clock.monotonicMs();
-      await passes.live();
-      const tookMs = clock.monotonicMs() - startMs;
-      if (tookMs <= SHORT_PASS_MS || tookMs > lastMs * SHRINK_FACTOR) return;
-      lastMs = tookMs;
+      const pass = await passes.live();
+      measured.push({ ...pass, tookMs: clock.monotonicMs() - startMs });
+      const isLimited = pass.workMs > LAST_PASS_MAX_MS && (await passes.needsPause());
+      const next = nextPass(measured, isLimited ? LAST_PASS_MAX_MS : Number.POSITIVE_INFINITY);
+      if (next.do === 'finish') return;
+      if (next.do !== 'refuse') continue;
+      if (next.lacks === 'space') throw new ShoalError('disk-full', msg('volume-files.copy-no-space'));
+      const times = { needed: Math.ceil(next.neededMs / 1_000), seconds: LAST_PASS_MAX_MS / 1_000 };
+      throw new ShoalError('timeout', msg('volumes.pause-would-not-fit', times));
     }
-  }
-
-  async #reporting(clones: readonly VolumeClone[], onProgress: TakeOptions['onProgress'], work: () => Promise<void>) {
-    const { clock, volumeFiles } = this.#context;
-    const ended = new AbortController();
-    const report = async () => {
-      for (let delayMs = PROGRESS_MS; await pause(clock, delayMs, ended.signal); ) {
-        const startMs = clock.monotonicMs();
-        let bytes = 0;
-        for (const { dockerName } of clones) bytes += (await volumeFiles.measure(dockerName, ended.signal)).sizeBytes;
-        if (!ended.signal.aborted) onProgress?.(bytes);
-        delayMs = Math.max(PROGRESS_MS, PROGRESS_SHARE * (clock.monotonicMs() - startMs));
-      }
-    };
-    // The passes report whatever makes a measurement fail.
-    if (onProgress !== undefined) report().catch(() => undefined);
-    await work().finally(() => ended.abort());
   }
 
   /** Waits without any lock until all hosts have copied their volumes, then catches up with the writes of that time. */
@@ -197,6 +183,39 @@ export class LocalPointInTime implements PointInTime {
     });
     return { pausedAtMs, pausedMs: Math.round(clock.monotonicMs() - startMs) };
   }
+}
+
+/** The first pass copies one volume after the other, for its progress. Later ones copy all at once, as the last one does. */
+function passesOver(
+  clones: readonly VolumeClone[],
+  onProgress: TakeOptions['onProgress'],
+  signal: AbortSignal,
+): Omit<Passes, 'needsPause'> {
+  let isFirst = true;
+  async function copyAll() {
+    const results = [];
+    let bytes = 0;
+    for (const clone of clones) {
+      const before = bytes;
+      const onAdded = (added: number) => {
+        bytes = Math.max(bytes, before + added);
+        onProgress?.(bytes);
+      };
+      results.push(await clone.update(false, signal, onAdded));
+    }
+    return results;
+  }
+  return {
+    async live() {
+      const results = await (isFirst ? copyAll() : Promise.all(clones.map((clone) => clone.update(false, signal))));
+      isFirst = false;
+      return {
+        workMs: Math.max(0, ...results.map(({ workMs }) => workMs)),
+        spareBytes: Math.min(...results.map(({ spareBytes }) => spareBytes)),
+      };
+    },
+    final: async (limited) => void (await Promise.all(clones.map((clone) => clone.update(true, limited)))),
+  };
 }
 
 async function finishTogether(barrier: Barrier, passes: Passes, timeoutMs: number, signal: AbortSignal): Promise<void> {

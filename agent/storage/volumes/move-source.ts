@@ -13,7 +13,7 @@ import { isContainerOf, usesOfAll } from './core/mounts.ts';
 import type { MoveInput, VolumeMove } from './core/operations.ts';
 import { readVolumeMove } from './core/operations.ts';
 import type { DataHost } from './data-host.ts';
-import type { MoveTarget } from './move-target.ts';
+import { type MoveTarget, receiveCopy } from './move-target.ts';
 import { retryTimeouts, SLOW_HOST_MS } from './retry-timeouts.ts';
 import { activeUsesOf, failureOn } from './volume-steps.ts';
 import type { TaskContext } from './volume-task.ts';
@@ -102,7 +102,9 @@ export class MoveSource {
       await host.localCopies.observe(source, { sizeBytes });
       totalBytes += sizeBytes;
       const ticketSignal = AbortSignal.any([signal, ended.signal]);
-      transfers.push({ source, ...(await this.#requestTicket(move, volume, sizeBytes, ticketSignal)) });
+      const { arrivedBytes, ...copy } = await this.#requestTicket(move, volume, sizeBytes, ticketSignal);
+      bytes += arrivedBytes;
+      transfers.push({ source, ...copy });
     }
     const liveStartMs = clock.monotonicMs();
     for (let passes = 0; passes < LIVE_PASSES_MAX; passes++) {
@@ -184,15 +186,13 @@ export class MoveSource {
     }
   }
 
-  /** Creates a copy on the target. A worker's ticket is valid until the signal aborts. */
+  /** Prepares a copy on the target. A worker's ticket is valid until the signal aborts. */
   async #requestTicket(move: VolumeMove, volume: string, sizeBytes: number, signal: AbortSignal) {
-    const { id, stack, hostId } = move;
+    const { id, stack } = move;
     const { toHostId, volumes } = move.input;
     if (this.#context.view.abilitiesOf(toHostId).canRunDataTasks)
       return this.#target().requestTicket(toHostId, { stack, volumes }, { id, volume, sizeBytes }, signal);
-    const target = this.#hostOf(toHostId);
-    const { id: copyId, dockerName } = await target.localCopies.stage(stack, volume, id, signal);
-    return { copyId, ticket: await target.receive(dockerName, sizeBytes, hostId, signal) };
+    return receiveCopy(this.#context, this.#hostOf(toHostId), move, { volume, sizeBytes }, signal);
   }
 
   /** Sends each volume once. `onSent` gets the bytes of the whole pass. */
@@ -205,15 +205,15 @@ export class MoveSource {
   ): Promise<void> {
     const { toHostId } = task.operation.input;
     let bytes = 0;
-    for (const { source, ticket } of transfers) {
+    const send = ({ source, ticket }: Transfer) => {
       const before = bytes;
       const onProgress = (sent: number) => {
         bytes = before + sent;
         onSent(bytes);
       };
-      const options = { ticket, isFinal, onProgress };
-      await this.#retrying(task, () => task.host.send(source.dockerName, toHostId, options, signal));
-    }
+      return task.host.send(source.dockerName, toHostId, { ticket, isFinal, onProgress }, signal);
+    };
+    for (const transfer of transfers) await this.#retrying(task, () => send(transfer));
   }
 
   async #awaitImages(task: Task): Promise<void> {

@@ -25,6 +25,8 @@ interface Incoming {
   images: 'pulling' | 'present' | ShoalError;
   /** The number of containers that were started on the new copies, or may have been. */
   starts: number;
+  /** Ends the latest ticket of each volume. */
+  readonly tickets: Map<string, AbortController>;
 }
 
 /** Implements `Arrivals.takeOver`. `requestSwitch` returns true if this host's records then show the result. */
@@ -43,12 +45,30 @@ export async function takeOver(
   }
 }
 
+/** Lets the target receive a volume until the signal aborts: in the copy that an outage has left unfinished, or else in a new one. */
+export async function receiveCopy(
+  { records }: VolumesContext,
+  target: DataHost,
+  move: VolumeMove,
+  { volume, sizeBytes }: { readonly volume: string; readonly sizeBytes: number },
+  signal: AbortSignal,
+): Promise<{ copyId: string; ticket: string; arrivedBytes: number }> {
+  const unfinished = copiesMadeBy(records, move).findLast(
+    (copy) => copy.volume === volume && copy.state === 'filling' && copy.handover === undefined,
+  );
+  const kept = unfinished && (await target.localCopies.exists(unfinished, signal)) ? unfinished : undefined;
+  const { id: copyId, dockerName } = kept ?? (await target.localCopies.stage(move.stack, volume, move.id, signal));
+  const arrivedBytes = kept ? Math.min(sizeBytes, (await target.volumeFiles.measure(dockerName, signal)).sizeBytes) : 0;
+  const ticket = await target.receive(dockerName, sizeBytes - arrivedBytes, move.hostId, signal);
+  return { copyId, ticket, arrivedBytes };
+}
+
 /** The receiving side of moves. */
 export class MoveTarget implements Arrivals {
   readonly #context: VolumesContext;
   readonly #incoming = new Map<OperationId, Incoming>();
   readonly #requestSwitch;
-  /** Asks a move's target to create a copy of one volume. Returns its id, and the ticket for sending to it. */
+  /** Asks a move's target for the result of `receiveCopy`. */
   readonly requestTicket;
   /** Asks a move's target whether it has the images of the replicas that will start there. */
   readonly hasImages;
@@ -61,17 +81,20 @@ export class MoveTarget implements Arrivals {
     this.requestTicket = serveWithRecords(
       context,
       'volumes.receive',
-      { request, response: Type.Object({ copyId: CopyId, ticket: Type.String({ maxLength: 8_192 }) }) },
+      {
+        request,
+        response: Type.Object({ copyId: CopyId, ticket: Type.String({ maxLength: 8_192 }), arrivedBytes: Bytes }),
+      },
       async ({ id, volume, sizeBytes }, from) => {
         const move = this.#read(id, from);
-        const signal = AbortSignal.any([this.#begin(move).ended.signal, context.stopped]);
-        const { id: copyId, dockerName } = await retryTimeouts(context, signal, () =>
-          local.localCopies.stage(move.stack, volume, id, signal),
-        );
-        const receive = () => local.receive(dockerName, sizeBytes, move.hostId, signal);
-        return { copyId, ticket: await retryTimeouts(context, signal, receive) };
+        const { ended, tickets } = this.#begin(move);
+        const replaced = new AbortController();
+        tickets.get(volume)?.abort(new ShoalError('interrupted', msg('operations.no-longer-needed')));
+        tickets.set(volume, replaced);
+        const signal = AbortSignal.any([ended.signal, replaced.signal, context.stopped]);
+        return retryTimeouts(context, signal, () => receiveCopy(context, local, move, { volume, sizeBytes }, signal));
       },
-      // The source must not repeat this call, because each one creates a copy.
+      // The source must not repeat this call, because each one ends the previous ticket.
       SLOW_HOST_MS,
     );
     this.hasImages = serveWithRecords(
@@ -149,7 +172,7 @@ export class MoveTarget implements Arrivals {
   #begin(move: VolumeMove): Incoming {
     const known = this.#incoming.get(move.id);
     if (known !== undefined) return known;
-    const incoming: Incoming = { ended: new AbortController(), images: 'pulling', starts: 0 };
+    const incoming: Incoming = { ended: new AbortController(), images: 'pulling', starts: 0, tickets: new Map() };
     this.#incoming.set(move.id, incoming);
     this.#pull(move, incoming);
     return incoming;

@@ -12,6 +12,7 @@ import { isContainerOf } from './core/mounts.ts';
 import type { MoveInput, VolumeMove } from './core/operations.ts';
 import { volumeMove } from './core/operations.ts';
 import { type MoveSource, notStarted } from './move-source.ts';
+import { isOutage } from './retry-timeouts.ts';
 import {
   activeUsesOf,
   defineVolumeOperation,
@@ -28,8 +29,9 @@ const ROUNDS_MAX = 3;
 /** The mesh has noticed by then that a host or its Docker engine is down. */
 const NOTICE_MS = 10_000;
 
-const checkTask = defineVolumeTask('volumes.check-move', volumeMove);
-const copyTask = defineVolumeTask('volumes.copy-live', volumeMove);
+const checkTask = { ...defineVolumeTask('volumes.check-move', volumeMove), isResumable: true };
+const copyTask = { ...defineVolumeTask('volumes.copy-live', volumeMove), isResumable: true };
+/** It is not resumable: only discarding the copies tells all hosts that the hand-over is off. */
 const handOverTask = defineVolumeTask('volumes.hand-over', volumeMove);
 
 /** Moves volumes to another host. The whole hand-over is one task, so the apps are never stopped while they wait for the steward. */
@@ -66,12 +68,9 @@ export function moveVolumes(context: VolumesContext, tasks: VolumeTasks, source:
   });
 }
 
-/** A host or its Docker engine was unreachable, or its agent has restarted. A timeout has had its retries already. */
-const isOutage = ({ outage }: ShoalError): boolean => outage === 'host' || outage === 'docker';
-
 const inRound = (name: StepName, round: number): StepName => (round === 1 ? name : `${name} (${round})`);
 
-/** After a failure, the apps run on the source, and the unfinished copies are discarded. */
+/** After a failure, the apps run on the source, and the next round continues with the copies that are left. */
 async function copyAndHandOver(context: VolumesContext, steps: VolumeSteps<MoveInput>, round: number): Promise<void> {
   const { op, operation: move, onHost } = steps;
   const { hostName, toHostName } = move.input;

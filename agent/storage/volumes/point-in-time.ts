@@ -53,6 +53,7 @@ export interface TakeOptions {
  * A pause ends after 10 s even if the agent dies. It does not change routing and fails no health check.
  *
  * Errors are ShoalErrors: `conflict` if a copy is elsewhere or missing, `disk-full` if the copy would not fit, and `timeout` if the pause was too short.
+ * `take` pauses nothing, on any host, if its passes predict one of the last two.
  */
 export interface PointInTime {
   /**

@@ -28,3 +28,7 @@ export async function retryTimeouts<T>(
     }
   }
 }
+
+/** A host or its Docker engine was unreachable, or its agent has restarted. A timeout has had its retries already. */
+export const isOutage = (error: unknown): boolean =>
+  error instanceof ShoalError && (error.outage === 'host' || error.outage === 'docker');

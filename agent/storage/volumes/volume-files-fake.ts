@@ -29,7 +29,7 @@ export class FakeVolumeFiles implements VolumeFiles {
   freeBytes = Number.POSITIVE_INFINITY;
   /** How long each `send` takes. It copies the files as they were when it started. */
   passMs = 500;
-  /** How long each pass of a clone, and each `stage` of a transfer, takes. */
+  /** How long each pass of a clone, and each `stage` of a transfer, takes. The shorter time is the prediction. */
   cloneMs = { live: 0, final: 0 };
   /** How long `receive` takes. */
   prepareMs = 0;
@@ -142,6 +142,8 @@ export class FakeVolumeFiles implements VolumeFiles {
         const files = new Map(this.#files(volume, passSignal));
         await pause(this.#clock, this.cloneMs[isFinal ? 'final' : 'live'], passSignal);
         this.#replace(this.#files(dockerName, passSignal), files);
+        const workMs = Math.min(this.cloneMs.live, this.cloneMs.final);
+        return { workMs, spareBytes: Math.min(this.freeBytes, Number.MAX_SAFE_INTEGER) - sizeOf(files) };
       },
       [Symbol.asyncDispose]: this.#cleanup(() => this.#engine.volumes.delete(dockerName)),
     };

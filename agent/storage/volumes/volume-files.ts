@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { SeedEntry } from '../../../protocol/schemas/storage/seed.ts';
+import type { LivePass } from './core/live-passes.ts';
 
 /** What a volume holds. */
 export interface VolumeUsage {
@@ -52,8 +53,13 @@ export interface VolumeClone extends AsyncDisposable {
    * Copies what has changed since the last pass. After a failure, only disposal is allowed.
    *
    * @param isFinal true once nothing writes to the source. The clone is then equal to it, and gets no further pass.
+   * @param onProgress gets an estimate of the bytes that this pass has added
    */
-  update(isFinal: boolean, signal: AbortSignal): Promise<void>;
+  update(
+    isFinal: boolean,
+    signal: AbortSignal,
+    onProgress?: (bytes: number) => void,
+  ): Promise<Omit<LivePass, 'tookMs'>>;
 }
 
 /**
@@ -105,7 +111,7 @@ export interface VolumeFiles {
   ): Promise<string>;
   /** Returns the function that takes the connections of `Receiver.dial`, or undefined if the ticket is not valid. */
   acceptorOf(ticket: string): ((channel: Channel, connection: Duplex) => void) | undefined;
-  /** Makes the receiver's volume equal to this one. Later passes with the same ticket copy only what has changed. */
+  /** Makes the receiver's volume equal to this one. It sends only what the receiver lacks, also after a pass that was cut off. */
   send(volume: string, options: SendOptions, signal: AbortSignal): Promise<void>;
   startTransfer(volume: string, receiver: Receiver, signal: AbortSignal): Promise<StagedTransfer>;
   /**

@@ -32,6 +32,8 @@ export interface VolumeTask<Input extends OnVolumes> {
   readonly hostTask: HostTask<readonly CatalogRecord[], TaskResult>;
   /** Lists the keys of the records that it reads or writes besides those of its volumes. */
   keysOf(operation: VolumeOperation<Input>): readonly string[];
+  /** True if the unfinished copies are kept when an outage ends it, because the operation will continue with them. */
+  readonly isResumable?: boolean;
 }
 
 /** Defines a task, for `VolumeTasks.serve` and the steps of `defineVolumeOperation`. */

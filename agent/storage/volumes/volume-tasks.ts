@@ -21,6 +21,7 @@ import type { OnVolumes, VolumeOperation } from './core/operations.ts';
 import { isVolumeOperation, volumeMove } from './core/operations.ts';
 import { mayHold } from './core/worker-volumes.ts';
 import type { DataHost } from './data-host.ts';
+import { isOutage } from './retry-timeouts.ts';
 import { VolumeSlots } from './volume-slots.ts';
 import { isBrieflyDown } from './volume-steps.ts';
 import type { TaskContext, TaskProgress, TaskResult, VolumeTask } from './volume-task.ts';
@@ -46,6 +47,10 @@ interface Session {
   work: Promise<void>;
   /** True once this member alone works on the volumes. Only then does it know what is unfinished. */
   isClaimed: boolean;
+  /** True while all its tasks have been resumable. */
+  isResumable: boolean;
+  /** True if an outage has left unfinished copies, which are discarded when the operation ends. */
+  hasKeptCopies: boolean;
   closed?: Promise<void>;
 }
 
@@ -88,7 +93,8 @@ export class VolumeTasks {
   serve<Input extends OnVolumes>(task: VolumeTask<Input>, handle: (task: TaskContext<Input>) => Promise<void>): void {
     this.#serve(task, async (operation, taskSignal, report) => {
       const session = this.#sessions.get(operation.id);
-      if (session === undefined) return this.#failInterrupted(operation);
+      if (session === undefined) return this.#failInterrupted(operation, task.isResumable === true);
+      session.isResumable &&= task.isResumable === true;
       const host = this.#hostOf(operation.hostId);
       const { signal } = session.abort;
       await this.#run(session, taskSignal, async () => {
@@ -130,11 +136,19 @@ export class VolumeTasks {
     stopped.throwIfAborted();
     const known = this.#sessions.get(operation.id);
     if (known !== undefined && known.closed === undefined) return this.#run(known, signal, async () => {});
-    // A move begins again after an outage, once its unfinished copies are discarded.
+    // A move begins again after an outage.
     await known?.closed;
     const abort = new AbortController();
     const resources = new DisposableStack();
-    const session: Session = { operation, abort, resources, work: Promise.resolve(), isClaimed: false };
+    const session: Session = {
+      operation,
+      abort,
+      resources,
+      work: Promise.resolve(),
+      isClaimed: false,
+      isResumable: true,
+      hasKeptCopies: known?.hasKeptCopies ?? false,
+    };
     this.#sessions.set(operation.id, session);
     this.#controller.wake(operation.id);
     // A drain is a mesh admin's work, for the volumes of any team.
@@ -184,10 +198,11 @@ export class VolumeTasks {
     });
   }
 
-  async #failInterrupted(operation: VolumeOperation): Promise<never> {
+  async #failInterrupted(operation: VolumeOperation, isResumable: boolean): Promise<never> {
     const { hostId, name: host } = this.#context;
     // Without the claim of a worker, this member does not know for sure that no other one has switched.
-    if (operation.kind !== 'volume-move' || operation.hostId === hostId) await this.#cleanUp(operation);
+    if (!isResumable && (operation.kind !== 'volume-move' || operation.hostId === hostId))
+      await this.#cleanUp(operation);
     throw new ShoalError('not-ready', msg('volumes.interrupted', { host }));
   }
 
@@ -198,6 +213,7 @@ export class VolumeTasks {
     if (reason !== undefined) void this.#close(session, reason);
     if (readOperation(this.#context.records, id)?.state === 'running') return POLL;
     this.#sessions.delete(id);
+    void session.closed?.then(() => (session.hasKeptCopies ? this.#cleanUp(session.operation) : undefined));
   }
 
   #whyAbort(id: string): ShoalError | undefined {
@@ -227,7 +243,11 @@ export class VolumeTasks {
     session.abort.abort(reason);
     session.closed ??= session.work
       .catch(ignore)
-      .then(() => (session.isClaimed ? this.#cleanUp(session.operation) : undefined))
+      .then(async () => {
+        if (!session.isClaimed) return;
+        session.hasKeptCopies = session.isResumable && isOutage(reason);
+        if (!session.hasKeptCopies) await this.#cleanUp(session.operation);
+      })
       .finally(() => session.resources.dispose());
     return session.closed;
   }

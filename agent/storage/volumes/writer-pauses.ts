@@ -9,7 +9,7 @@ import type { LocalCopies } from './local-copies.ts';
 import type { PauseWatchdog } from './volume-files.ts';
 
 /** The agent ends a pause first, then the watchdog. Both leave Docker time to resume the containers within the limit. */
-const AGENT_MS = limits.pauseMs - 1_000;
+export const AGENT_MS = limits.pauseMs - 1_000;
 const WATCHDOG_MS = limits.pauseMs - 500;
 /** After a pause, the containers run for at least this long, and for at least as long as they were paused. */
 const REST_MS = 1_000;
@@ -54,7 +54,7 @@ export class WriterPauses {
       await steps.before?.(clock.monotonicMs() - askedAtMs);
       return await this.#withoutStarts(copies, async () => {
         this.#copies.requireCurrent(copies);
-        const isIdle = (await this.#writers(copies, signal)).length === 0;
+        const isIdle = !(await this.hasWriters(copies, signal));
         await using watchdog = isIdle ? undefined : await volumeFiles.startWatchdog(signal);
         await steps.whenReady?.();
         const writers = watchdog ? await this.#writers(copies, signal) : [];
@@ -76,6 +76,11 @@ export class WriterPauses {
       if (restMs === 0) turn.resolve();
       else clock.after(restMs, turn.resolve);
     }
+  }
+
+  /** Checks whether `run` would pause any container now. */
+  async hasWriters(copies: readonly CopyFacts[], signal: AbortSignal): Promise<boolean> {
+    return (await this.#writers(copies, signal)).length > 0;
   }
 
   /** Resolves when it is the caller's turn, which lasts until `end`. */

@@ -893,6 +893,7 @@ export const zh: Messages = {
   'operation.until': '最迟到 {time}',
   'step.interrupted': '已中断',
   'operation.attempt': '第 {count} 次尝试',
+  'operation.timeLeft': '剩余 {duration}',
   'operation.step': '步骤',
   'operation.steps': '步骤',
   'operation.subject': '对象',

@@ -71,6 +71,9 @@ const shown = {
   hostId: Type.Optional(HostIdSchema),
   bytes: Type.Optional(Bytes),
   totalBytes: Type.Optional(Bytes),
+  bytesPerS: Type.Optional(
+    Type.Integer({ minimum: 0, description: 'The recent rate of its transfer, while it runs.' }),
+  ),
   operationIds: Type.Optional(
     Type.Array(OperationIdSchema, { maxItems: STEP_CHILDREN_MAX, description: 'Its child operations, oldest first.' }),
   ),
@@ -161,6 +164,7 @@ export const Step = Type.Object(
     state: Type.Enum(['pending', ...startedStates]),
     since: Type.Optional(Type.String({ ...Timestamp, description: 'When it entered its state.' })),
     ...shown,
+    leftMs: Type.Optional(Type.Integer({ minimum: 0, description: 'How long its transfer still needs at that rate.' })),
     phase: Type.Optional(StepPhase),
     hostName: Type.Optional(Type.String()),
     toHostName: Type.Optional(Type.String({ description: 'The host that something moves to.' })),

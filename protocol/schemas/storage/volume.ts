@@ -169,6 +169,18 @@ export const ActiveCopy = copyIn('active', {
   confirmedFor: Type.Optional(OperationIdSchema),
   /** Present once its host has examined it as a second history. True if a writer still ran on it after it was replaced. */
   hadWriter: Type.Optional(Type.Boolean()),
+  /** The last scheduled backup that has paused or stopped its apps. `count` is 1 more than the failed ones just before it. */
+  lastPause: Type.Optional(
+    Type.Object({
+      backupId: BackupId,
+      at: Timestamp,
+      count: Type.Integer({ minimum: 1 }),
+      /** When the first of those paused them. */
+      since: Timestamp,
+      isStop: Type.Boolean(),
+      wasTooShort: Type.Boolean(),
+    }),
+  ),
   ...standbyHealth,
 });
 export type ActiveCopy = Type.Static<typeof ActiveCopy>;

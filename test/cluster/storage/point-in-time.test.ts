@@ -80,7 +80,7 @@ it('needs no space for a copy with reflinks, and refuses one if the disk is low'
   await fill('first', 20);
   await shoal('backup create big');
   await fill('second', 5);
-  expect((await attempt('backup create big')).err).toMatch(/reserved for the apps.*--backup-mode stop.*"live"/s);
+  expect((await attempt('backup create big')).err).toMatch(/reserved for the apps.*XFS.*--backup-mode stop/s);
   await expectNoLeftovers(h2);
 });
 

@@ -13,8 +13,8 @@ import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import type { FrozenVolume, VolumeRef } from '../../../storage/volumes/point-in-time.ts';
 import { backupFailure, sumOf } from '../core/places.ts';
 import type { BackupsDeps } from '../deps.ts';
-import type { PutOptions } from '../places/place.ts';
 import { inEachPlace } from './backup-run.ts';
+import { serveResticCheck, takeCopy } from './pauses.ts';
 
 /** A worker must not hold up the backup of the whole mesh for as long as it likes. */
 const WORKER_TASK_HOURS = 6;
@@ -33,7 +33,13 @@ const CopyInput = Type.Object({
   hostId: HostIdSchema,
   mode: Type.Enum(['pause', 'stop', 'live', 'stopped']),
   volumes: Type.Array(
-    Type.Object({ stack: Name, name: VolumeName, copyId: Type.String(), command: Type.Array(Type.String()) }),
+    Type.Object({
+      stack: Name,
+      name: VolumeName,
+      copyId: Type.String(),
+      command: Type.Array(Type.String()),
+      pausesInVain: Type.Optional(Type.Integer({ minimum: 0 })),
+    }),
   ),
   /** True if the user has asked for the command, which then needs a running container. */
   needsCommand: Type.Boolean(),
@@ -97,7 +103,7 @@ export function serveCopyTasks(deps: BackupsDeps): void {
     await volumeHost.waitUntil(isKnown, CATCH_UP_MS, signal);
     const transfer = {
       signal: AbortSignal.any([signal, abort.signal]),
-      onProgress: (bytes: number) => progress({ bytes }),
+      onProgress: (bytes: number, totalBytes?: number) => progress({ bytes, ...(totalBytes && { totalBytes }) }),
     };
     return await copyAndStore(deps, input, transfer).catch((error: unknown) =>
       Promise.reject(abort.signal.reason ?? error),
@@ -105,6 +111,8 @@ export function serveCopyTasks(deps: BackupsDeps): void {
   });
 
   hostTasks.serve(checkRoomTask, ({ sizeBytes, ...owner }) => deps.places.checkRoom(owner, sizeBytes).then(() => ({})));
+
+  serveResticCheck(deps);
 
   hostTasks.serve(copyPathTask, ({ backupId, places, path }, { signal, progress }) =>
     inEachPlace(deps, { places, signal }, (place) =>
@@ -116,7 +124,10 @@ export function serveCopyTasks(deps: BackupsDeps): void {
 const isCurrent = (view: CatalogView, { stack, name, copyId }: VolumeRef & { readonly copyId: string }): boolean =>
   currentCopy(view, stack, name)?.id === copyId;
 
-type Reading = Required<Pick<PutOptions, 'signal' | 'onProgress'>>;
+interface Reading {
+  readonly signal: AbortSignal;
+  readonly onProgress: (bytes: number, totalBytes?: number) => void;
+}
 
 async function copyAndStore(
   deps: BackupsDeps,
@@ -129,24 +140,22 @@ async function copyAndStore(
   const failed = await runCommands(deps, input, signal);
   const result: CopiedVolumes = { takenAt: timestamp({ nowMs: deps.clock.nowMs() }), pausedMs: 0, volumes: [], failed };
   const stop = mode === 'stop';
+  onProgress(
+    0,
+    sumOf(refs, ({ stack, name }) => currentCopy(deps.records, stack, name)?.sizeBytes ?? 0),
+  );
   const isLive = mode === 'live';
-  const orInPlace = (cause: unknown) => {
-    const isTooLarge =
-      cause instanceof ShoalError &&
-      (cause.code === 'disk-full' || cause.codedMessage.code === 'volumes.pause-too-short');
-    if (!isTooLarge) throw cause;
-    if (stop && together.hostIds.length === 1) return undefined;
-    throw new ShoalError(cause.code, msg('backing-up.use-stop-or-live', { reason: cause.codedMessage }), { cause });
-  };
   // It waits for other hosts, so it must not hold a slot: two backups could each hold what the other needs.
   await using copy =
-    stop || mode === 'pause'
-      ? await host.pointInTime.take(refs, { stop, together, onProgress }, signal).catch(orInPlace)
-      : undefined;
+    stop || mode === 'pause' ? await takeCopy(deps, host, input, { stop, together, onProgress }, signal) : undefined;
   // Stopped apps must not wait for the backups of other stacks.
   using _slot = mode === 'stopped' ? undefined : await deps.volumeTasks.takeSlot(refs[0]?.stack ?? '', signal);
 
   async function store(volumes: readonly FrozenVolume[]): Promise<void> {
+    onProgress(
+      0,
+      sumOf(volumes, ({ sizeBytes }) => sizeBytes),
+    );
     for (const volume of volumes) {
       const { stack, name, copyId, isEmpty, dataSince } = volume;
       const doneBytes = sumOf(result.volumes, ({ sizeBytes }) => sizeBytes);

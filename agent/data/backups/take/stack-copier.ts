@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
@@ -17,6 +17,7 @@ import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { holderOf, replicatedSinceOf } from '../../databases/ha/core/replicas.ts';
 import { leftOutOf } from '../core/coverage.ts';
 import { isAllOrNothing } from '../core/operations.ts';
+import { doesNotFit, pausesInVain } from '../core/pauses.ts';
 import { backupFailure, isOffSite, sumOf, withFailures } from '../core/places.ts';
 import {
   describePlanned,
@@ -32,6 +33,7 @@ import { tablesToRecord } from '../restore/table/list-tables.ts';
 import { scheduleOf } from '../schedules/core/schedules.ts';
 import { type BackupRun, recordFieldsOf } from './backup-run.ts';
 import { BACKUP_MAX_MS, type CopiedVolumes, checkRoomTask, copyVolumesTask, failedCopy } from './copy-tasks.ts';
+import { interruptsApps, whyNotToPause } from './pauses.ts';
 
 /** A backup waits this long for a host that is down, which covers a restart of its agent. */
 const HOST_WAIT_MS = 60_000;
@@ -51,7 +53,7 @@ export class StackCopier {
   readonly #run: BackupRun;
   /** When it began to wait for each host that is down, and for each operation that replaces data. */
   readonly #waitingSince = new Map<string, number>();
-  readonly #bytesByTask = new Map<string, number>();
+  readonly #bytesByTask = new Map<string, { bytes: number; totalBytes: number }>();
 
   constructor(run: BackupRun) {
     this.#run = run;
@@ -166,28 +168,38 @@ export class StackCopier {
     if (blocked.length > 0 && isAllOrNothing(cause)) return results;
     await this.#checkRoom(ready);
     const mode = isStopped ? 'stopped' : wanted;
-    const all = replicaSets(deps.records, ready, this.#run);
+    const planned = replicaSets(deps.records, ready, this.#run);
+    let refusal = await whyNotToPause(this.#run, planned);
+    const all = planned.filter((set) => !(refusal && interruptsApps(set)));
+    results.push(...planned.flatMap((set) => (all.includes(set) ? [] : failedSet(set.volumes, refusal))));
     // A replica with another mode is copied alone, so that nothing else is stopped with it.
     const { shared = [], alone = [] } = Object.groupBy(all, (set) =>
       set.mode === mode && all.length > 1 ? 'shared' : 'alone',
     );
     const byHost = Map.groupBy(shared, ({ hostId }) => hostId);
     const together = this.#pauseOf([...byHost.keys()]);
+    const missed: Message[] = [];
     await Promise.all(
       [...byHost].map(async ([hostId, sets]) => {
         const ofHost = sets.flatMap((set) => set.volumes);
         const result = await this.#copySet({ hostId, mode, volumes: ofHost }, together);
+        if (result instanceof ShoalError && doesNotFit(result.codedMessage)) refusal ??= result;
         if (!(result instanceof ShoalError)) results.push(result);
         else if (isAllOrNothing(cause) || result.codedMessage.code.endsWith('too-slow'))
           results.push(failedSet(ofHost, result));
         else {
-          // A volume that cannot be copied must not keep the rest of its stack out of the backup.
+          // A volume that cannot be copied for another reason must not keep the rest of its stack out of the backup.
           alone.push(...sets);
-          step.note(msg('backing-up.missed-pause', { names: ofHost.map(keyOfVolume), reason: result.codedMessage }));
+          missed.push(msg('backing-up.missed-pause', { names: ofHost.map(keyOfVolume), reason: result.codedMessage }));
         }
       }),
     );
+    for (const note of refusal ? [] : missed) step.note(note);
     for (const set of alone) {
+      if (refusal && interruptsApps(set)) {
+        results.push(failedSet(set.volumes, refusal));
+        continue;
+      }
       const result = await this.#copyAlone(set);
       const isSeparate = all.length > 1;
       results.push({
@@ -246,11 +258,12 @@ export class StackCopier {
   ): Promise<CopiedVolumes | ShoalError> {
     const { deps, step, id: backupId, places, command, isDefault = false, freedBytes = 0, isStopped } = this.#run;
     const { stack } = step.record;
-    const wanted = volumes.map(({ stack, copy, volume }) => ({
-      stack,
-      name: copy.volume,
-      copyId: copy.id,
-      command: isStopped ? [] : (command ?? backupSettingOf(deps.records, volume, 'backupCommand') ?? []),
+    const wanted = volumes.map((each) => ({
+      stack: each.stack,
+      name: each.copy.volume,
+      copyId: each.copy.id,
+      command: isStopped ? [] : (command ?? backupSettingOf(deps.records, each.volume, 'backupCommand') ?? []),
+      ...(this.#run.cause === 'schedule' && { pausesInVain: pausesInVain(deps.records, each, mode) }),
     }));
     const input = {
       backupId,
@@ -265,8 +278,12 @@ export class StackCopier {
       needsCommand: command !== undefined,
     };
     const key = `${together.id} ${hostId}`;
-    const onProgress = ({ bytes = 0 }) =>
-      step.progress({ bytes: sumOf([...this.#bytesByTask.set(key, bytes).values()], Number) });
+    const onProgress = ({ bytes = 0, totalBytes = 0 }) => {
+      const tasks = [...this.#bytesByTask.set(key, { bytes, totalBytes }).values()];
+      const total = sumOf(tasks, (each) => Math.max(each.bytes, each.totalBytes));
+      const hasTotal = tasks.some((each) => each.totalBytes > 0);
+      step.progress({ bytes: sumOf(tasks, (each) => each.bytes), ...(hasTotal && { totalBytes: total }) });
+    };
     step.setFacts({ isCopyingStoppedApps: mode === 'stop' });
     step.progress({
       status: msg(mode === 'stop' ? 'backing-up.copying-stopped' : 'backing-up.copying', {

@@ -10,6 +10,7 @@ import {
   STEP_DETAIL_MAX,
   type StepRecord,
 } from '../../../../protocol/schemas/foundation/operation-step.ts';
+import { speedOf } from './transfer-rate.ts';
 
 /** The names of the steps that contain a step, and then its own. */
 export type StepPath = readonly StepName[];
@@ -88,10 +89,11 @@ export function showSteps(
 ): Step[] {
   const titled = (name: string) => ({ name, title: toDetail(stepTitle(name), 512) });
   const started = steps.map(withoutInternals).map(
-    ({ path, ...step }): Step => ({
+    ({ path, bytesPerS = 0, ...step }): Step => ({
       ...titled(path.at(-1) ?? ''),
       depth: path.length - 1,
       ...step,
+      ...(state === 'running' && step.state === 'running' && speedOf({ ...step, bytesPerS })),
       // Another operation has replaced this one.
       ...(state !== 'running' && isActive(step) && { state: 'interrupted' }),
       ...(isWithdrawn && step.state === 'cancelled' && { state: 'interrupted' }),

@@ -29,7 +29,7 @@ type Changes<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
 /** What the host of a copy finds out about it. */
 export type Observation = Changes<
   Pick<ActiveCopy, 'sizeBytes' | 'writtenAt' | 'isMissing' | 'isDisposable' | 'keptSince' | 'hadWriter'> &
-    Pick<ActiveCopy, 'hostId' | 'hostName' | 'standbyProblem' | 'staleStandbyAt'>
+    Pick<ActiveCopy, 'hostId' | 'hostName' | 'standbyProblem' | 'staleStandbyAt' | 'lastPause'>
 >;
 
 /** What a copy gets when it becomes current. By default, `dataSince` and `database` are those of the copy that it replaces. */
@@ -169,7 +169,13 @@ const factsOf = (copy: CopyFacts): CopyFacts =>
 const unconfirmed = ({ confirmedFor: _, ...copy }: ActiveCopy): ActiveCopy => copy;
 
 function observed(copy: VolumeCopy, observation: Observation): VolumeCopy {
-  const { isDisposable: _disposable, keptSince: _kept, hadWriter: _writer, ...ofStandby } = observation;
+  const {
+    isDisposable: _disposable,
+    keptSince: _kept,
+    hadWriter: _writer,
+    lastPause: _pause,
+    ...ofStandby
+  } = observation;
   const { standbyProblem: _problem, staleStandbyAt: _stale, ...facts } = ofStandby;
   if (copy.state === 'active')
     return changed<ActiveCopy>(copy, { ...observation, ...(copy.hadWriter && { hadWriter: true }) });

@@ -17,6 +17,8 @@ import { findHostPrograms, type HostPrograms } from './host-programs.ts';
 
 /** rsync and tar need a few MiB, and more for each hard link. */
 const MEMORY_BYTES = 2 * 1024 ** 3;
+/** An eighth of an ordinary container's weight. */
+const BACKGROUND_CPU_SHARES = 128;
 const CONNECTIONS_MAX = 8;
 const ERROR_LINES = 20;
 const REASON_LENGTH_MAX = 400;
@@ -225,7 +227,9 @@ function helperRequest(
   command: HelperCommand,
   binds: readonly string[],
 ): Omit<CreateContainer, keyof HostPrograms | 'volumes'> {
-  const [verb] = command;
+  const [verb, pass] = command;
+  // The other helpers also work while apps are paused or stopped. A slow sender slows its receiver down too.
+  const isBackground = verb === 'archive' || verb === 'extract' || (verb === 'send' && pass === 'live');
   const isWriter = verb === 'receive' || verb === 'extract' || verb === 'prepare';
   const isCopier = verb === 'clone' || verb === 'transfer';
   const isWorkReadOnly = verb === 'extract' || isCopier || verb === 'watchdog';
@@ -246,6 +250,7 @@ function helperRequest(
       // Mounting by name would make the helper a user of the volume, and would recreate a volume that was just removed.
       binds: [...volumeBinds, ...binds, `${folder}:/work:${isWorkReadOnly ? 'ro' : 'rw'}`],
       ...(isCopier && { tmpfs: ['/lists'] }),
+      ...(isBackground && { cpuShares: BACKGROUND_CPU_SHARES }),
       readOnly: true,
       capDrop: ['ALL'],
       capAdd: ['DAC_OVERRIDE', ...(isWriter || isCopier ? WRITER_CAPABILITIES : [])],

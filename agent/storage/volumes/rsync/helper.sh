@@ -28,6 +28,12 @@ exact_rsync() {
     --filter='-x security.selinux' --filter='-x system.*' "$@"
 }
 
+# Apps get the disk first, unless they are waiting for this pass. The idle class is not used, because it could starve.
+set_disk_priority() { # live|final
+  if [ "$1" = live ]; then level=7; else level=0; fi
+  ionice --ignore --class best-effort --classdata "$level" --pid $$
+}
+
 sorted() { sort -z -S 32M -T . "$@"; }
 
 run_rsync() { rsync_from /volume/ "$@"; }
@@ -38,6 +44,7 @@ rsync_from() { # FOLDER MODE
   case $mode in
     changed*) set -- --existing --ignore-times --from0 --files-from=changed --ignore-missing-args ;;
     staged*) set -- --ignore-times ;;
+    new) set -- --delete --ignore-existing ;;
     all) set -- --delete ;;
     compare) set -- --delete --dry-run --itemize-changes ;;
   esac
@@ -56,6 +63,8 @@ serve_rsync() { # MODE FEATURES
   case $mode in
     changed | changed-inplace) set -- -IR --existing ;;
     staged | staged-inplace) set -- -rI ;;
+    # The next pass continues a file that was cut off.
+    new) set -- -r --delete --ignore-existing --partial ;;
     all) set -- -r --delete ;;
     compare) set -- -rn --delete --log-format=%i ;;
     *) fail 'the sender has asked for an unknown mode. Upgrade both hosts to the same release' ;;
@@ -88,7 +97,7 @@ tolerate() { # STATUS
 
 # A file can change and keep its size and mtime, but not its inode and ctime. The manifest lists those as they were before a pass.
 list_changes() {
-  find /volume -ignore_readdir_race -type f -printf '%i:%C@ ./%P\0' -o -type d -fprintf folders './%P\0' >manifest || [ "$pass" = live ]
+  find /volume -ignore_readdir_race -type f -printf '%i:%C@ ./%P\0' >manifest || [ "$pass" = live ]
   sorted -o manifest manifest
   # A write through mmap updates the ctime only if the page was clean.
   [ "$pass" = final ] || sync -f /volume
@@ -106,6 +115,7 @@ commit() {
 
 send() { # live|final [staged]
   pass=$1
+  set_disk_priority "$pass"
   limited request manifest </dev/null >previous
   list_changes
   # A first copy has nothing to compare, and tar needs half of rsync's CPU time for it. rsync makes up for a failure.
@@ -117,7 +127,9 @@ send() { # live|final [staged]
       [ "$status" = "$RSYNC_VANISHED" ] || cat previous >manifest
     }
   fi
-  run_rsync all || {
+  # Files that have changed again are left for the next pass.
+  if [ "$pass" = live ] && [ "${2-}" != staged ]; then rest=new; else rest=all; fi
+  run_rsync "$rest" || {
     status=$?
     tolerate "$status"
     # A staged pass sends only what the manifest lacks, so it would not make up for this error.
@@ -167,26 +179,78 @@ clone() {
   if cp -PR --reflink=always "$sample" /copy/sample 2>/dev/null; then echo reflinks; else echo copies; fi
   rm -rf /copy/sample
   while read -r pass; do
-    clone_pass </dev/null >&2
-    echo "$pass"
+    clone_pass 3>&1 </dev/null >&2
+    echo ended
   done
 }
 
-# cp copies the data, because it is faster than rsync and makes reflinks. rsync does the rest, and whatever cp has failed to do.
+# The final pass walks the source once, and otherwise touches only what has changed. It relies on `previous`, which lists all that
+# is in /copy. An entry has the inode and ctime of its source if it was verified, and otherwise `-`.
+# The agent times the lines on descriptor 3, to predict the final pass.
 clone_pass() {
-  list_changes
-  # cp would follow a link of the last pass that has become a folder since.
-  sorted -o folders folders
-  find /copy ! -type d -printf './%P\0' | sorted | comm -z -12 - folders >replaced
-  (cd /copy && xargs -0r rm -f </lists/replaced && xargs -0r rm -rf </lists/changed)
-  (cd /volume && xargs -0r cp -PR --parents --reflink=auto --preserve=mode,ownership,timestamps,links -t /copy </lists/changed) || :
+  set_disk_priority "$pass"
+  list_entries /volume '%i:%C@' >manifest || [ "$pass" = live ]
+  sorted -o manifest manifest
+  echo listed >&3
+  # A write through mmap updates the ctime only if the page was clean.
+  [ "$pass" = final ] || sync -f /volume
+  echo synced >&3
+  # All names of a hard link are copied together, so that they are linked again.
+  comm -z -13 previous manifest | cut -z -d ' ' -f 1 | uniq -z | join -z -t ' ' - manifest >entries
+  paths_of f <entries >files
+  paths_of d <entries | sorted >folders
+  { comm -z -23 previous manifest | cut -z -d ' ' -f 4- && paths_of '[^d]' <entries; } >outdated
+  copy_entries
+  echo copied >&3
+  [ "$pass" = final ] || verify_copy
+}
+
+# Prints `KEY TYPE ATTRIBUTES PATH` for all that a folder contains.
+list_entries() { # FOLDER KEY
+  find "$1" -mindepth 1 -ignore_readdir_race \
+    -type d -printf "$2 d %m:%U:%G:%T@ ./%P\\0" -o -printf "$2 %y %m:%U:%G:%T@:%s ./%P\\0"
+}
+
+paths_of() { grep -za "^[^ ]* $1 " | cut -z -d ' ' -f 4-; } # TYPE
+
+# cp copies the data, because it is faster than rsync and makes reflinks. rsync does the rest, and whatever cp has failed to do.
+copy_entries() {
+  # A folder that is still one keeps its content. cp would follow a link that has become a folder.
+  comm -z -23 previous manifest | paths_of d | sorted | comm -z -12 - folders >kept
+  sorted -o outdated outdated
+  comm -z -23 outdated kept | (cd /copy && xargs -0r rm -rf)
+  (cd /copy && xargs -0r mkdir -p </lists/folders) || [ "$pass" = live ]
+  # A file has no permissions until rsync has set its attributes, so `verify_copy` notices one that rsync has missed.
+  (cd /volume && umask 777 && xargs -0r cp -PR --parents --reflink=auto --preserve=timestamps,links -t /copy </lists/files) || :
   if [ "$pass" = final ]; then
-    exact_rsync --delete /volume/ /copy/
+    cut -z -d ' ' -f 4- entries >paths
+    stage_listed paths
+    exact_rsync --exclude='*' /volume/ /copy/
   else
-    # Files that have changed again are left for the next pass.
-    exact_rsync --delete --no-hard-links --max-size=1 /volume/ /copy/ || tolerate $?
+    # A file that has changed again is not copied a second time. It keeps a wrong mtime, which leaves it for the next pass.
+    # With --sparse, rsync fails if it appends only zeros.
+    stage_listed files --ignore-missing-args --append --no-sparse --no-times || distrust $?
+    paths_of '[^f]' <entries >paths
+    stage_listed paths --ignore-missing-args || distrust $?
   fi
-  mv manifest previous
+}
+
+# rsync does not say which entries have failed, so the next pass repeats all of this one.
+distrust() { # STATUS
+  tolerate "$1"
+  [ "$1" = "$RSYNC_PARTIAL" ] || return 0
+  comm -z -23 manifest entries >trusted
+  mv trusted manifest
+}
+
+# For example, a folder that was renamed during the pass and then renamed back has unchanged files that were not copied.
+verify_copy() {
+  list_entries /copy - >copied
+  # Each entry of the copy occurs twice, and follows its source if that is equal. uniq prints the first of each such group.
+  sorted -s -t ' ' -k 2 -o copied manifest copied copied
+  uniq -z -d -f 1 copied previous
+  sorted -o previous previous
+  rm copied
 }
 
 # Lists the names and attributes in the volume. The arguments are further actions of find.
@@ -220,6 +284,7 @@ transfer() {
 
 stage() { # live|final
   pass=$1
+  set_disk_priority "$pass"
   describe -fprintf state '%i:%C@ ./%P\0' -fprintf names '%y ./%P\0' \
     \( -type f -fprintf manifest '%i:%C@ ./%P\0' -o -path /volume -o -fprintf others './%P\0' \) >described || [ "$pass" = live ]
   [ "$pass" = final ] || sync -f /volume
@@ -332,8 +397,8 @@ case $1 in
   send) send "$2" ;;
   # The loop ends when the agent no longer accepts connections.
   receive) while connected serve; do :; done ;;
-  archive) connected write-tar ;;
-  extract) connected read-tar ;;
+  archive) set_disk_priority live && connected write-tar ;;
+  extract) set_disk_priority live && connected read-tar ;;
   clone) connected serve-clone ;;
   transfer) connected serve-transfer ;;
   watchdog)

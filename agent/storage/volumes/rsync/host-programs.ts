@@ -8,7 +8,9 @@ import type { CreateContainer } from '../../../foundation/docker/engine.ts';
 
 /** The programs that `helper.sh` runs. */
 const PROGRAMS =
-  'cat comm cp cut find join ln mkdir mv rm rmdir rsync sh sleep socat sort sync tail tar timeout xargs'.split(' ');
+  'cat comm cp cut find grep ionice join ln mkdir mv rm rmdir rsync sh sleep socat sort sync tail tar timeout uniq xargs'.split(
+    ' ',
+  );
 const PROGRAM_FOLDERS = ['/usr/bin', '/bin', '/usr/local/bin'];
 /** Where the installation's root may be, seen from the bundle, its chunks and this source file. */
 const ROOTS = ['..', '../..', '../../../..'].map((up) => join(import.meta.dirname, up));

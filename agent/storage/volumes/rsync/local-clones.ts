@@ -46,16 +46,36 @@ export class LocalClones {
     const resources = stack.move();
     return {
       dockerName,
-      update: async (isFinal, passSignal) => {
+      update: async (isFinal, passSignal, onProgress) => {
+        const { free: freeBefore } = (await diskOf(path)).bytes;
         passSignal.throwIfAborted();
         socket.write(isFinal ? 'final\n' : 'live\n');
-        await whileSpaceLasts(path, nextLine(), passSignal);
+        const timed = timePass(nextLine);
+        // Measuring the clone would walk all its files again and again.
+        const onFree = (free: number) => onProgress?.(Math.min(claim.sizeBytes, Math.max(0, freeBefore - free)));
+        await whileSpaceLasts(path, timed, passSignal, onFree);
         this.#promised.delete(claim);
         if (isFinal) socket.end();
+        const { bytes } = await diskOf(path);
+        return { workMs: await timed, spareBytes: bytes.free - lowMarkOf(bytes) };
       },
       [Symbol.asyncDispose]: () => resources.disposeAsync(),
     };
   }
+}
+
+/** Waits for the stages of `clone_pass` in helper.sh, and returns the time without its sync and its verification. */
+async function timePass(nextLine: () => Promise<string>): Promise<number> {
+  const timeStage = async () => {
+    const startMs = performance.now();
+    await nextLine();
+    return performance.now() - startMs;
+  };
+  const listMs = await timeStage();
+  await nextLine();
+  const copyMs = await timeStage();
+  await nextLine();
+  return listMs + copyMs;
 }
 
 /** Returns a function that reads a helper's next response, or throws the reason why the helper has failed. */
@@ -78,12 +98,18 @@ async function diskOf(path: string) {
 }
 
 /** A volume can grow during a pass, and so can everything else on the disk. */
-export async function whileSpaceLasts(path: string, pass: Promise<unknown>, signal: AbortSignal): Promise<void> {
+export async function whileSpaceLasts(
+  path: string,
+  pass: Promise<unknown>,
+  signal: AbortSignal,
+  onFree?: (bytes: number) => void,
+): Promise<void> {
   const full = Promise.withResolvers<never>();
   const ended = new AbortController();
   const check = async () => {
-    if (Object.values(await diskOf(path)).some(isLow))
-      throw new ShoalError('disk-full', msg('volume-files.copy-no-space'));
+    const disk = await diskOf(path);
+    if (!ended.signal.aborted) onFree?.(disk.bytes.free);
+    if (Object.values(disk).some(isLow)) throw new ShoalError('disk-full', msg('volume-files.copy-no-space'));
   };
   const timer = setInterval(() => check().catch(full.reject), SPACE_CHECK_MS);
   try {

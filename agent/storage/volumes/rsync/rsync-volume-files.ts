@@ -147,7 +147,8 @@ export class RsyncVolumeFiles implements VolumeFiles {
       const clone = await this.#clones.start(await this.#pathOf(volume, signal), signal);
       return {
         ...clone,
-        update: (isFinal, passSignal) => translating(passSignal, () => clone.update(isFinal, passSignal)),
+        update: (isFinal, passSignal, onProgress) =>
+          translating(passSignal, () => clone.update(isFinal, passSignal, onProgress)),
       };
     });
   }

@@ -21,8 +21,15 @@ export function receiverOf({ view, calls, hostId }: VolumesContext, to: HostId, 
   return {
     ticket,
     addresses: [],
-    dial: async (channel, signal) => halfClosable(await calls.open(to, transferStream, { ticket, channel }, signal)),
+    dial: async (channel, signal) =>
+      halfClosable(await calls.open(to, transferStream, { ticket, channel }, signal).catch(asLostTicket)),
   };
+}
+
+/** A receiver that has restarted no longer knows the ticket, and refuses a worker. The sender then needs a new one. */
+function asLostTicket(cause: unknown): never {
+  if (!(cause instanceof ShoalError) || cause.code !== 'forbidden') throw cause;
+  throw new ShoalError('host-unreachable', msg('volume-files.connection-lost'), { cause });
 }
 
 /** Accepts the connections of transfers to and from workers. The ticket is their permission. */

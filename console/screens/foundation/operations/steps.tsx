@@ -1,7 +1,8 @@
 import type { Hold as HoldFields, StepRow } from '../../../../protocol/foundation/step-rows.ts';
 import { holdOf, stepRows } from '../../../../protocol/foundation/step-rows.ts';
 import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { formatBytes } from '../../../../protocol/units.ts';
+import { formatBytes, formatDuration } from '../../../../protocol/units.ts';
+import { formatRate } from '../../../format/quantity.ts';
 import { formatDateTime } from '../../../format/time.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { linkTo } from '../../../store/link.ts';
@@ -91,13 +92,15 @@ const hostsCell = ({ hostId, hostName, toHostName }: StepRow) =>
   );
 
 function StepDetail({ row, rows }: { readonly row: StepRow; readonly rows: readonly StepRow[] }) {
-  const { state, child, attempt, bytes = 0, totalBytes = 0, peers = 0 } = row;
+  const { state, child, attempt, bytes = 0, totalBytes = 0, peers = 0, bytesPerS, leftMs } = row;
   const hold = child && holdOf(child, rows);
   const label = t('column.progress');
   const size = formatBytes(bytes) + (totalBytes === 0 ? '' : ` / ${formatBytes(totalBytes)}`);
   const hasBar = state === 'running' && totalBytes > 0;
   const remarks = [
     !hasBar && bytes > 0 && size,
+    bytesPerS && formatRate(bytesPerS),
+    leftMs && t('operation.timeLeft', { duration: formatDuration(leftMs) }),
     peers > 0 && t('images.fromPeers', { peers }),
     attempt && t('operation.attempt', { count: attempt }),
   ].filter(Boolean);

@@ -20,8 +20,11 @@ export const backingUp: Record<keyof typeof english, string> = {
   'backing-up.too-many-volumes':
     '一个堆栈的备份最多只能包含 {max} 个卷。请用 "shoal backup create --only" 选择部分卷，用 "shoal volume set --no-backup" 排除一些卷，或拆分堆栈。',
   'backing-up.too-large': '堆栈“{stack}”的卷太多，无法一次备份到这些位置。请减少位置，或拆分堆栈。',
-  'backing-up.use-stop-or-live':
-    '{reason}也可以用 "shoal volume set --backup-mode stop" 让备份停止应用。"live" 模式会在应用写入的同时读取文件。',
+  'backing-up.choices':
+    '{reason}要备份 {names}，请将 Docker 的卷放在 XFS 上，在那里复制只需很少的时间和空间。也可以用 "shoal volume set --backup-mode stop" 让备份停止应用。',
+  'backing-up.or-adopt': '{choices}或者运行 "shoal db adopt {app}"，这样备份 PostgreSQL 时无需暂停或副本。',
+  'backing-up.paused-in-vain':
+    '连续 {count} 次计划备份在中断 {volume} 的应用后失败，因此在 {until} 之前计划不会再中断它们。要查看错误，请运行 "shoal backup create {stack}"。如果成功，计划将继续。',
   'backing-up.no-container': '没有运行中的容器挂载该卷，因此命令未运行。请启动应用，或不带命令进行备份。',
   'backing-up.not-in-place': '该卷未能存入 {names}。',
   'backing-up.database-switched': '数据库在备份期间切换到了其他数据。请重新备份。',

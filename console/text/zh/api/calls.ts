@@ -14,6 +14,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.audit.search': '搜索审计日志',
   'calls.autoscale.load': '报告容器负载',
   'calls.autoscale.status': '报告自动伸缩状态',
+  'calls.backups.check-restic': '查找 restic',
   'calls.backups.check-room': '检查备份所需的空间',
   'calls.backups.copy-path': '备份主机路径',
   'calls.backups.copy-volumes': '备份卷',

@@ -98,6 +98,7 @@ export const volumes = {
   'volumes.second-writer': '容器 {container} 仍在写入卷“{volume}”。请先停止它。',
   'volumes.unmanaged-writer': '容器 {container} 正在写入该卷，且不由 Shoal 管理。请先停止它。',
   'volumes.pause-too-short': '无法在 {seconds} 秒的暂停内复制卷的最新更改。应用已恢复运行。请在其写入较少时重试。',
+  'volumes.pause-would-not-fit': '复制卷的最新更改约需 {needed} 秒，但一次暂停只能容纳 {seconds} 秒。应用未被暂停。',
   'volumes.not-resumed':
     '复制卷之后，Docker 未恢复容器 {container}。Shoal 会继续尝试。如果它一直处于暂停状态，请结束其主机上名为“runc exec”的进程，或重启该主机的 Docker。',
   'volumes.pause-disturbed': '复制卷期间，容器 {container} 被启动、停止或恢复，因此副本已丢弃。请重试。',

@@ -321,3 +321,17 @@ it('dumps, upgrades and recovers a database on a worker', { tags: ['long'] }, ()
     expect(databases.rows).toBe('archived');
   }),
 );
+
+it('continues a move to a worker that restarts, in the copy that it has begun', () =>
+  onMesh(options, async (mesh) => {
+    const [source, target] = [await dbOnWorker(mesh), mesh.host(5)];
+    source.volumeFiles.passMs = 12_000;
+    const id = await begin(mesh, 1, moveTo(target));
+    await mesh.advance(5_000);
+    const [begun] = target.engine.volumes.values();
+    source.volumeFiles.passMs = 500;
+    mesh.kill(target.number);
+    await mesh.restart(target.number);
+    expect((await mesh.finished(1, id, 300_000)).problem).toBeUndefined();
+    expect(onlyReplica(mesh).files).toBe(begun?.files);
+  }));

@@ -1,4 +1,6 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { amountOf } from '../../../../agent/cli/view/operation-text.ts';
+import { pause } from '../../../../agent/foundation/lib/pause.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';
@@ -153,4 +155,60 @@ it('a move names a source that stays away, while it waits and when it fails', ()
     expect(waiting).toMatchObject({ silentHosts: [source.name], until: expect.any(String) });
     const { state, problem } = await mesh.finished(steward.number, id, 120_000);
     expect([state, problem?.detail]).toEqual(['failed', expect.stringContaining(source.name)]);
+  }));
+
+/** Starts a move, and waits until its first pass has arrived. */
+async function halfMoved(mesh: MemoryMesh) {
+  const hosts = await database(mesh);
+  const { source, steward, target } = hosts;
+  onlyReplica(mesh).files.set('large', 'x'.repeat(10_000));
+  source.volumeFiles.passMs = 12_000;
+  const id = await begin(mesh, steward.number, { kind: 'volume.move', ...onData, toHostId: target.id });
+  const arrived = () => [...target.engine.volumes.values()].find(({ files }) => files.has('large'));
+  await mesh.until('the first pass', () => arrived() !== undefined, 30_000);
+  source.volumeFiles.passMs = 500;
+  return { ...hosts, id, files: arrived()?.files };
+}
+
+it.each(['source', 'target'].flatMap((side) => ['restarts', 'is cut off'].map((fault) => [side, fault] as const)))(
+  'a move continues with what has arrived if its %s %s',
+  (side, fault) =>
+    onMesh(three, async (mesh) => {
+      const { source, target, id, files, checkRows } = await halfMoved(mesh);
+      const host = side === 'source' ? source : target;
+      if (fault === 'restarts') {
+        mesh.kill(host.number);
+        await mesh.restart(host.number);
+      } else await cutOffBriefly(mesh, host);
+      await expectSuccess(mesh, id);
+      expect(onlyReplica(mesh).files).toBe(files);
+      expect(target.engine.volumes.size).toBe(1);
+      checkRows();
+    }),
+);
+
+it('a move that is cancelled during an outage discards what has arrived', () =>
+  onMesh(three, async (mesh) => {
+    const { steward, target, id } = await halfMoved(mesh);
+    cutOff(mesh, target);
+    await mesh.advance(30_000);
+    await mesh.cancel(steward.number, id);
+    expect((await mesh.finished(steward.number, id, 60_000)).state).not.toBe('succeeded');
+    mesh.heal();
+    await mesh.until('no copy on the target', () => target.engine.volumes.size === 0, 60_000);
+  }));
+
+it('a move shows its rate and the time left, but only while it copies', () =>
+  onMesh(three, async (mesh) => {
+    const { source, steward, target } = await database(mesh);
+    vi.spyOn(source.volumeFiles, 'measure').mockResolvedValue({ sizeBytes: 100_000, isEmpty: false });
+    vi.spyOn(source.volumeFiles, 'send').mockImplementationOnce(async (_volume, { onProgress }, signal) => {
+      for (let bytes = 100; bytes <= 30_000 && (await pause(mesh.clock, 100, signal)); bytes += 100) onProgress(bytes);
+    });
+    const id = await begin(mesh, steward.number, { kind: 'volume.move', ...onData, toHostId: target.id });
+    const step = () => steward.platform.operation(id)?.steps.find(({ name }) => name.startsWith('copy-live'));
+    await mesh.advance(25_000);
+    expect(amountOf(step() ?? expect.unreachable())).toMatch(/MB, (9\d\d|10\d\d) B\/s, 1m[12]\ds left$/);
+    await expectSuccess(mesh, id);
+    expect(step()).not.toHaveProperty('bytesPerS');
   }));

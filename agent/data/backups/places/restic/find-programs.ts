@@ -6,7 +6,7 @@ import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CreateContainer } from '../../../../foundation/docker/engine.ts';
 
 export const PROGRAM_FOLDERS = ['/usr/local/bin', '/usr/bin', '/bin'];
-const PROGRAMS = 'fallocate find grep mkfifo sh sleep socat sync touch'.split(' ');
+const PROGRAMS = 'fallocate find grep ionice mkfifo sh sleep socat sync touch'.split(' ');
 const CA_BUNDLES = ['/etc/ssl/certs/ca-certificates.crt', '/etc/pki/tls/certs/ca-bundle.crt'];
 /** Before version 2.34, glibc loads these to look up users and hosts. */
 const NSS_LIBRARIES = ['libnss_files.so.2', 'libnss_dns.so.2', 'libresolv.so.2'];

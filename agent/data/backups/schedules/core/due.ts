@@ -1,3 +1,4 @@
+import { findMessage } from '../../../../../protocol/messages/find-message.ts';
 import { type Message, toDetail } from '../../../../../protocol/messages/message.ts';
 import type { ScheduleState } from '../../../../../protocol/schemas/data/backups/schedule.ts';
 import { isRemote } from '../../../../../protocol/storage/volume-mounts.ts';
@@ -45,15 +46,19 @@ export function nextBackupMs(view: CatalogView, stack: string | undefined): numb
   return retryAt && tickMs < Infinity ? Math.min(tickMs, msOf(retryAt)) : tickMs;
 }
 
+/** Each retry pauses the apps again, and a partial backup has saved most of their data. */
+const PARTIAL_ATTEMPTS_MAX = 2;
+
 /** Records why a due backup is missing. After a few retries, only the schedule's ticks try again. */
 export function withFailure({ retryAt: _, ...state }: ScheduleState, reason: Message, nowMs: number): ScheduleState {
   const at = timestamp({ nowMs });
   const count = (state.failure?.count ?? 0) + 1;
+  const attemptsMax = findMessage(reason, 'offsite.partial') ? PARTIAL_ATTEMPTS_MAX : ATTEMPTS_MAX;
   return {
     startedAt: at,
     ...state,
     failure: { ...toDetail(reason, 2_048), at, count },
-    ...(count % ATTEMPTS_MAX !== 0 && { retryAt: timestamp({ nowMs: nowMs + RETRY_MS }) }),
+    ...(count % attemptsMax !== 0 && { retryAt: timestamp({ nowMs: nowMs + RETRY_MS }) }),
   };
 }
 

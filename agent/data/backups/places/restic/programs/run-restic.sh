@@ -1,6 +1,8 @@
 # shellcheck shell=sh
 # The program of a restic container. Its arguments are restic's. The agent listens on the sockets in /work.
 set -u
+# Apps get the disk first.
+ionice --ignore --class best-effort --classdata 7 --pid $$
 # shellcheck disable=SC2163 # each line is NAME=VALUE
 while IFS= read -r line; do export "$line"; done </work/env
 sparse='' program=restic
