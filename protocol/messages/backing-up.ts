@@ -30,6 +30,9 @@ export const backingUp = {
     '{count} scheduled backups in a row have interrupted the apps of {volume} and then failed, so schedules leave them alone until {until}. To see the error, run "shoal backup create {stack}". If that succeeds, the schedule continues.',
   'backing-up.no-container':
     'No running container mounts the volume, so the command did not run. Start the app, or back up without a command.',
+  'backing-up.data-lost': 'Some of its data is lost, because no host has an intact copy. Use another backup.',
+  'backing-up.only-off-site': 'The mesh has lost some of its data. Restores use the off-site copy.',
+  'backing-up.lost-in-mesh': 'The mesh has lost data of {count} {count|backup|backups}, such as {ids}',
   'backing-up.not-in-place': 'The volume could not be stored in {names}.',
   'backing-up.database-switched': 'The database was switched to other data during the backup. Take another backup.',
   'backing-up.definition-too-large':
