@@ -139,6 +139,7 @@ const StepPhase = Type.Enum([
   'created',
   'started',
   'healthy',
+  'stopped',
   'backoff',
   'replacing',
   'blocked',

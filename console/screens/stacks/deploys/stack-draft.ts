@@ -32,6 +32,10 @@ export interface DraftFile {
 export interface StoredStack {
   readonly source?: StackExport | undefined;
   readonly settings?: GitSettings | undefined;
+  /** Whether one of its deploys has worked. */
+  readonly hasWorked?: boolean;
+  /** The connection variable that its crashing app lacks. */
+  readonly crashVariable?: string | undefined;
 }
 
 interface DraftFiles {
