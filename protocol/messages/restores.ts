@@ -39,6 +39,12 @@ export const restores = {
   'restores.waiting-for-jobs': 'waiting for the runs of {apps} to end',
   'restores.not-kept':
     'The current data could not be backed up. {reason} To restore without that backup, add --no-undo.',
+  'restores.not-prepared':
+    'The backup of {volume} could not be prepared while its apps ran, so they stay stopped until all of its data is read. {reason}',
+  'restores.downtime-changed-files':
+    'The current data ({size}) is backed up while the apps run. They then stay stopped while each file that has changed meanwhile is read again in full. For a busy database, that is most of its data.',
+  'restores.downtime-on-workers':
+    'These volumes are on workers, so the apps stay stopped while all of their current data ({size}) is read again: {names}.',
   'restores.switched': 'All volumes have the restored data.',
   'restores.undo': 'To undo the restore, run: shoal restore {stack} --backup {backup}{flags}',
   'restores.undo-partly':

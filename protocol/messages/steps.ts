@@ -61,6 +61,7 @@ export const steps = {
   'steps.deploy': 'Deploy {name}',
   'steps.fill-volumes': 'Fill new copies of the volumes',
   'steps.keep-apps': 'Let the remaining apps start when they can',
+  'steps.prepare-undo': 'Prepare the backup of the current data',
   'steps.keep-data': 'Back up the current data',
   'steps.leave-replicas': 'Convert {name} to a single server',
   'steps.link-databases': 'Link the databases',

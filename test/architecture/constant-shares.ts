@@ -96,7 +96,7 @@ export const notShared = {
     hosts/controller-health:FAILURES_MAX hosts/uplink-candidates:CANDIDATES_MAX mesh/relay:HOPS_MAX mesh/worker-gate:OPEN_MAX
     workers/uplink-calls:WRITES_MAX workers/worker-sessions:UPLINKS_MAX
     logs/history-reader:POSITIONS_MAX quotas/usage-recorder:SPANS_PER_HOST_MAX
-    backups/places:DETAILED_MAX backups/run-restore:PERFORMERS_MAX backups/stack-copier:RECORD_MAX_BYTES
+    backups/places:DETAILED_MAX backups/stack-copier:RECORD_MAX_BYTES
     backups/definition:KEPT_BYTES_MAX backups/drill:DRILL_HOURS_MAX
     deploys/power-operation:EXITS_MAX
     network/respond:ADDRESSES_MAX network/respond:TCP_RECORDS_MAX

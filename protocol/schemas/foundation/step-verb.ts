@@ -55,6 +55,7 @@ export type StepVerb =
   | 'drain'
   | 'fill-volumes'
   | 'keep-apps'
+  | 'prepare-undo'
   | 'keep-data'
   | 'leave-replicas'
   | 'link-databases'

@@ -132,6 +132,8 @@ const standbyHealth = {
 const FillingCopy = copyIn('filling', {
   /** On the target of a move: the source has `stopped` its containers, or they may be `starting` here. Only the source writes this. */
   handover: Type.Optional(Type.Enum(['stopped', 'starting'])),
+  /** True once a restore has written all of its data to disk, and has replayed its log. */
+  isFilled: Type.Optional(Type.Boolean()),
 });
 export type FillingCopy = Type.Static<typeof FillingCopy>;
 

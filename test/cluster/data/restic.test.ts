@@ -1,6 +1,7 @@
 /** @module-tag long */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { closeSync, ftruncateSync, mkdtempSync, openSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -173,6 +174,53 @@ describe.each(versions)('the $version restic', { timeout: 300_000 }, ({ version,
       await restic.restoreVolume(repository, { id, path: request.path }, `${dockerName}-${at}`, signal);
       expect(sh(target, LISTING)).toBe(listing);
     }
+  });
+
+  it('reads only the changed files after a preparation, and misses no write that keeps the times', async () => {
+    const dockerName = `${version}-prepared`;
+    const source = await emptyVolume(dockerName);
+    const request = { source: { dockerName }, path: '/volumes/shop/data', tags: [] };
+    sh(source, 'for name in idle mapped rewritten removed; do echo old >$name; done; chown 70:70 *');
+    const repository = servedFrom(new Map());
+    await restic.init(repository, signal);
+    const ageMs = () => Date.now() - statSync(join(source, 'removed')).ctimeMs;
+    await waitFor('the files to be older than the margin', () => ageMs() > 3_500);
+
+    const startedAtMs = Date.now();
+    const script = `import mmap, sys
+file = open('mapped', 'r+b')
+memory = mmap.mmap(file.fileno(), 0)
+for line in sys.stdin: memory[:3] = line[:3].encode(); print(flush=True)`;
+    const writer = spawn('python3', ['-c', script], { cwd: source });
+    const writeMapped = (text: string) => writer.stdin.write(`${text}\n`) && once(writer.stdout, 'data');
+    // restic reads the keys after the sync, so this page is dirty while restic reads it, and its next write sets no time.
+    const { read } = repository.served;
+    let dirtied: unknown;
+    repository.served.read = async function* (...args) {
+      dirtied ??= writeMapped('one');
+      await dirtied;
+      yield* read(...args);
+    };
+    const live = { ...request, source: { dockerName, isLive: true }, isPreparation: true };
+    const { snapshotId } = await restic.backUp(repository, live, signal);
+    await writeMapped('two');
+    writer.stdin.end();
+    await once(writer, 'exit');
+    sh(source, 'touch -r rewritten added; echo new >rewritten; touch -r added rewritten; rm removed');
+
+    // A file that is read returns to the page cache.
+    sh(source, 'dd if=idle iflag=nocache count=0 status=none');
+    const { snapshotId: id } = await restic.backUp(
+      repository,
+      { ...request, parent: { snapshotId, startedAtMs } },
+      signal,
+    );
+    expect(sh(source, 'fincore --noheadings --output PAGES idle').trim()).toBe('0');
+    repository.served.sizes.delete(`snapshots/${snapshotId}`);
+    const target = await emptyVolume(`${dockerName}-restored`);
+    await restic.restoreVolume(repository, { id, path: request.path }, `${dockerName}-restored`, signal);
+    expect(sh(target, 'cat idle mapped rewritten')).toBe('old\ntwo\nnew\n');
+    expect(sh(target, LISTING)).toBe(sh(source, LISTING));
   });
 
   it('ends with the error of a served repository', async () => {

@@ -25,6 +25,11 @@ export interface PutOptions extends Transfer {
   readonly backupId: string;
   /** No operation keeps the content, so a record must refer to it within minutes. */
   readonly isWithoutOperation?: boolean;
+  /**
+   * No record will refer to this snapshot in the mesh. It makes the next `put` of the volume with this `backupId` short, which must be
+   * in place and without writers: that stores only what has changed, and on a member reads only the changed files.
+   */
+  readonly isPreparation?: boolean;
   /** Its quota applies, and the copies stay on the hosts that it may use. */
   readonly stack?: string;
   /** The stack of the backup, if the content is a database of another stack. Only the backups of one stack share data. */

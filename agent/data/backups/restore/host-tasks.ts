@@ -2,7 +2,11 @@ import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isRestore, type RestoreRecord } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import {
+  isRestore,
+  type RestoreRecord,
+  type RestoreTarget,
+} from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { HostIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { CatalogRecords } from '../../../foundation/catalog/record-body.ts';
@@ -11,17 +15,20 @@ import type { CatalogRecord } from '../../../foundation/mesh/core/records/record
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { defineHostTask, type TaskContext } from '../../../foundation/operations/host-tasks.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
+import { fullNameOf } from '../../../stacks/deploys/core/stack-data.ts';
 import { copiesOf, copyKey, isCurrent } from '../../../storage/volumes/core/copies.ts';
 import { type CopyChange, changeCopies } from '../../../storage/volumes/core/copy-writes.ts';
 import type { DataHost } from '../../../storage/volumes/data-host.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
+import { sumOf } from '../core/places.ts';
 import { requireDiskSpace } from '../places/deps.ts';
+import { HOST_WAIT_MS, withoutWaitForStandIn } from './core/retries.ts';
 import type { RestoreDeps } from './deps.ts';
 
 const input = Type.Object({ hostId: HostIdSchema, known: CatalogRecords });
 const result = Type.Object({ copyIds: Type.Array(Type.String()), known: CatalogRecords });
 
-const fillTask = defineHostTask('restores.fill', { input, result });
+const fillTask = defineHostTask('restores.fill', { input, result, hostLostMs: HOST_WAIT_MS });
 const confirmStopTask = defineHostTask('restores.confirm-stop', { input, result });
 const discardTask = defineHostTask('restores.discard', { input, result });
 
@@ -43,46 +50,72 @@ function recordsOfRestore(deps: RestoreDeps, restore: RestoreRecord): CatalogRec
   return keys.flatMap((key) => deps.catalog.record(key) ?? []);
 }
 
-/** Deletes the copies that the restore has filled on a host, unless they may become current. */
-async function discard(deps: RestoreDeps, { restore, host }: Share): Promise<undefined> {
-  const changes = copiesOfTargets(deps, restore)
-    .filter((copy) => copy.operationId === restore.id && copy.hostId === host.hostId)
+/** Lists the copies that the restore has begun to fill on a host. */
+const stagedCopies = (deps: RestoreDeps, { restore, host }: Share): VolumeCopy[] =>
+  copiesOfTargets(deps, restore).filter((copy) => copy.operationId === restore.id && copy.hostId === host.hostId);
+
+/** Deletes the copies that the restore has filled on a host, except those in `kept`, unless they may become current. */
+async function discard(deps: RestoreDeps, share: Share, kept: readonly string[] = []): Promise<undefined> {
+  const changes = stagedCopies(deps, share)
+    .filter(({ id }) => !kept.includes(id))
     .map((copy): CopyChange => ({ do: 'discard', copy }));
-  const writes = restore.isCommitted ? [] : changeCopies(deps.records, ...changes);
+  const writes = share.restore.isCommitted ? [] : changeCopies(deps.records, ...changes);
   if (writes.length > 0) await deps.volumeHost.write(writes);
 }
 
-/** Fills new copies, and returns their ids. @throws ShoalError disk-full, and the errors of places */
+/** Finds the copies that an earlier attempt or agent process has finished. Returns their ids by `STACK/VOLUME`. */
+async function finishedCopies(deps: RestoreDeps, share: Share): Promise<Map<string, string>> {
+  const finished = new Map<string, string>();
+  for (const copy of stagedCopies(deps, share))
+    if (copy.state === 'filling' && copy.isFilled && (await share.host.localCopies.exists(copy, share.signal)))
+      finished.set(fullNameOf(copy), copy.id);
+  return finished;
+}
+
+/** Fills the new copies that are not finished yet, and returns the ids of all. @throws ShoalError disk-full, and the errors of places */
 async function fill(deps: RestoreDeps, share: Share): Promise<string[]> {
   const { restore, host, signal, progress } = share;
+  const sizeOf = (targets: readonly RestoreTarget[]) => sumOf(targets, ({ data }) => data.sizeBytes);
   const targets = targetsOn(restore, host.hostId);
-  const totalBytes = targets.reduce((sum, { data }) => sum + data.sizeBytes, 0);
-  // An earlier agent process may have begun.
-  await discard(deps, share);
-  progress({ bytes: 0, totalBytes });
+  const finished = await finishedCopies(deps, share);
+  const copyIds = [...finished.values()];
+  await discard(deps, share, copyIds);
+  const left = targets.filter((target) => !finished.has(fullNameOf(target)));
+  let doneBytes = sizeOf(targets) - sizeOf(left);
+  progress({ bytes: doneBytes, totalBytes: sizeOf(targets) });
   using _slot = await deps.volumeTasks.takeSlot(restore.stack, signal);
-  if (host.hostId === deps.hostId) await requireDiskSpace(deps, totalBytes + (restore.input.spareBytes ?? 0));
-  const copyIds: string[] = [];
-  let doneBytes = 0;
-  for (const { stack, volume, data } of targets) {
-    const onProgress = (bytes: number) => progress({ bytes: doneBytes + Math.min(bytes, data.sizeBytes) });
-    const filled = await deps.places.firstOf(data, async (place, ref) => {
-      const copy = await host.localCopies.stage(stack, volume, restore.id, signal);
-      try {
-        await place.fill(ref, { host, dockerName: copy.dockerName }, { signal, onProgress });
-      } catch (error) {
-        // The next place needs an empty copy.
-        await deps.volumeHost.write(changeCopies(deps.records, { do: 'discard', copy }));
-        throw error;
-      }
-      return copy;
-    });
-    if (data.replay) await deps.wal.replay(data.replay, filled, signal);
-    copyIds.push(filled.id);
-    signal.throwIfAborted();
-    doneBytes += data.sizeBytes;
+  if (host.hostId === deps.hostId) await requireDiskSpace(deps, sizeOf(left) + (restore.input.spareBytes ?? 0));
+  for (const target of left) {
+    const { sizeBytes } = target.data;
+    const onProgress = (bytes: number) => progress({ bytes: doneBytes + Math.min(bytes, sizeBytes) });
+    copyIds.push(await fillCopy(deps, share, target, onProgress));
+    doneBytes += sizeBytes;
   }
   return copyIds;
+}
+
+/** Fills one new copy, replays its log, and only then marks it as finished. Returns its id. */
+async function fillCopy(
+  deps: RestoreDeps,
+  { restore, host, signal }: Share,
+  { stack, volume, data }: RestoreTarget,
+  onProgress: (bytes: number) => void,
+): Promise<string> {
+  const filled = await deps.places.firstOf(data, async (place, ref) => {
+    const copy = await host.localCopies.stage(stack, volume, restore.id, signal);
+    try {
+      await place.fill(ref, { host, dockerName: copy.dockerName }, { signal, onProgress });
+    } catch (error) {
+      // The next place needs an empty copy.
+      await deps.volumeHost.write(changeCopies(deps.records, { do: 'discard', copy }));
+      throw error;
+    }
+    return copy;
+  });
+  if (data.replay) await deps.wal.replay(data.replay, filled, signal);
+  signal.throwIfAborted();
+  await deps.volumeHost.write(changeCopies(deps.records, { do: 'mark-filled', copy: filled }));
+  return filled.id;
 }
 
 /** Asks Docker that nothing uses the current copies, and confirms their switch. The host's start guard keeps it so, because it now has the operation's record. */
@@ -110,7 +143,12 @@ export function serveRestoreTasks(deps: RestoreDeps) {
     });
     return async (step: StepScope, hostId: HostId): Promise<string[]> => {
       const request = { hostId, known: recordsOfRestore(deps, read(step.record.id)) };
-      const { copyIds, known } = await step.onHost(dataHosts.performerOf(hostId), task, request);
+      const performer = dataHosts.performerOf(hostId);
+      const { copyIds, known } = await step.onHost(
+        performer,
+        withoutWaitForStandIn(task, performer !== hostId),
+        request,
+      );
       await steward.merge(known);
       return copyIds;
     };

@@ -2,6 +2,7 @@ import { noticeOf } from '../../../../protocol/compose/notices.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { RestoreInput, RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { formatBytes } from '../../../../protocol/units.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { fullNameOf } from '../../../stacks/deploys/core/stack-data.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
@@ -9,6 +10,7 @@ import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { passwordUsersOf } from '../../databases/passwords/core/rotation.ts';
+import { sumOf } from '../core/places.ts';
 import type { RestoreChanges } from './core/changes.ts';
 import { distinctApps, hasData, usersOf } from './core/targets.ts';
 import type { RestoreDeps } from './deps.ts';
@@ -23,7 +25,11 @@ import type { PlannedDatabase } from './plan-databases.ts';
  * - A client of a database stops if its connection string changes, because it reads that only when it starts.
  * - The other apps of the stack stop only if the whole stack is restored, or if it leaves the bin.
  * - The backup lets the user undo the restore. Data that cannot be read does not prevent a restore, but the plan warns of it.
+ * - That backup is prepared while the apps run. The plan says what is read again after their stop, if that can take long.
  */
+
+/** Less data is read within seconds. */
+const NOTABLE_BYTES = 100 * 1024 ** 2;
 
 type InPlace = NonNullable<RestoreInput['inPlace']>;
 
@@ -79,6 +85,7 @@ function planUndo(restore: InPlaceRestore, targets: readonly RestoreTarget[], ap
   // Such a host still has the data when it returns.
   const onDownHosts = replaced.filter((target) => isOnDownHost(deps, target)).map(fullNameOf);
   draft.notices.push(...noticeOf('note', onDownHosts, (names) => msg('restores.second-history', { names })));
+  reportDowntime(restore, backedUp);
 
   const replacesDefinition = definition !== undefined && apps.length > 0;
   if (skipBackup || (backedUp.length === 0 && !replacesDefinition)) return undefined;
@@ -87,6 +94,23 @@ function planUndo(restore: InPlaceRestore, targets: readonly RestoreTarget[], ap
     isDataOnly: definition === undefined,
     flags: allowShared ? ' --allow-shared' : '',
   };
+}
+
+/** Notes what the backup reads while the apps are stopped: the changed files on a member, and everything on a worker. */
+function reportDowntime({ deps: { records, view }, draft }: InPlaceRestore, backedUp: readonly RestoreTarget[]): void {
+  const copies = backedUp.flatMap(({ stack, volume }) => currentCopy(records, stack, volume) ?? []);
+  const { members = [], workers = [] } = Object.groupBy(copies, ({ hostId }) =>
+    view.abilitiesOf(hostId).canRunDataTasks ? 'members' : 'workers',
+  );
+  const memberBytes = sumOf(members, ({ sizeBytes = 0 }) => sizeBytes);
+  const workerBytes = sumOf(workers, ({ sizeBytes = 0 }) => sizeBytes);
+  if (memberBytes >= NOTABLE_BYTES)
+    draft.report('note', msg('restores.downtime-changed-files', { size: formatBytes(memberBytes) }));
+  if (workerBytes >= NOTABLE_BYTES)
+    draft.report(
+      'note',
+      msg('restores.downtime-on-workers', { size: formatBytes(workerBytes), names: workers.map(fullNameOf) }),
+    );
 }
 
 function isOnDownHost({ records, volumeHost }: RestoreDeps, { stack, volume }: RestoreTarget): boolean {

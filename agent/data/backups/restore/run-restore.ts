@@ -33,25 +33,28 @@ import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { localContext } from '../../../workloads/apps/local-decisions.ts';
 import { replicaCopiesOf, setAside } from '../../databases/ha/core/replicas.ts';
+import { planStackBackup } from '../core/plan-backup.ts';
 import { backUpStack } from '../take/back-up-stack.ts';
 import { activationWrites, databasesInTheWay, type RestoreChanges, switchWrites } from './core/changes.ts';
+import { retryDelayMs } from './core/retries.ts';
 import { refuseTarget, restoreOperation } from './core/start-restore.ts';
 import { includesApp, usersOf, whyTargetStranded } from './core/targets.ts';
 import type { RestoreDeps } from './deps.ts';
 import { type RestoreTasks, serveRestoreTasks } from './host-tasks.ts';
+import { prepareOn, servePreparations } from './prepare-undo.ts';
 import { restoreChunkRecords } from './records.ts';
 import { runCommands, startRestored } from './start-restored.ts';
 import { readRestore } from './stored-changes.ts';
 
 const RETRY_MS = 1_000;
-/** How many members may be lost while they fill the volumes of a worker. */
-const PERFORMERS_MAX = 3;
 
 type InPlace = NonNullable<RestoreInput['inPlace']>;
+type Undo = NonNullable<InPlace['undo']>;
 
 /** Defines the operation that fills new copies of volumes, and switches to all of them in one write. */
 export function defineRestore(deps: RestoreDeps): OperationKind {
   const tasks = serveRestoreTasks(deps);
+  servePreparations(deps);
   return defineOperation(restoreOperation, {
     stewardKey: ({ stack = '' }) => stewardKeyOf(stack),
     isReady: (record) => readRestore(deps, record) !== undefined,
@@ -59,6 +62,7 @@ export function defineRestore(deps: RestoreDeps): OperationKind {
       inPlace
         ? [
             'fill-volumes',
+            ...(inPlace.undo?.volumes.length ? (['prepare-undo'] as const) : []),
             'stop-stack',
             ...(inPlace.undo ? (['keep-data'] as const) : []),
             'switch-volumes',
@@ -94,6 +98,7 @@ class Restore {
     op.undo('discard-copies', (step) => this.#discard(step));
     await runCommands(deps, op, 'restore-images', changes.images);
     const copyIds = await op.step('fill-volumes', (step) => this.#fill(step));
+    if (undo?.volumes.length) await op.step('prepare-undo', (step) => this.#prepareUndo(step, undo));
     if (inPlace) await op.step('stop-stack', (step) => this.#stop(step, inPlace), STOPS_APPS);
     if (undo) await op.step('keep-data', (step) => this.#backUp(step, undo));
     if (!op.record.isCommitted) this.#check();
@@ -106,13 +111,25 @@ class Restore {
   #onHosts(
     step: StepScope,
     hosts: readonly { readonly hostId: HostId }[],
-    work: RestoreTasks['fill'],
-    options: StepOptions = {},
+    work: (step: StepScope, hostId: HostId) => Promise<unknown>,
+    optionsOf: (hostId: HostId) => StepOptions = () => ({}),
   ) {
     const hostIds = [...new Set(hosts.map(({ hostId }) => hostId))];
     return step.all(
-      hostIds.map((hostId) => [`on-host ${this.#deps.view.nameOf(hostId)}`, (inner) => work(inner, hostId), options]),
+      hostIds.map((hostId) => [
+        `on-host ${this.#deps.view.nameOf(hostId)}`,
+        (inner) => work(inner, hostId),
+        optionsOf(hostId),
+      ]),
     );
+  }
+
+  /** Returns the options of a transfer before the stop. A host may wait long for a slot, and the places limit their own waits. */
+  #transferOptions(hostId: HostId): StepOptions {
+    const { view, volumeHost } = this.#deps;
+    const isLost = () =>
+      view.abilitiesOf(hostId).canRunDataTasks && ['down', 'gone'].includes(volumeHost.stateOf(hostId));
+    return { ...LONG_TIMEOUT, retry: ({ code }, attempt) => retryDelayMs(code, attempt, isLost()) };
   }
 
   /** Checks that the plan still holds. @throws ShoalError conflict */
@@ -140,19 +157,37 @@ class Restore {
   }
 
   async #fill(step: StepScope): Promise<string[]> {
-    const { records, view } = this.#deps;
     const { volumes } = this.#op.input;
     this.#check();
-    // If a member is lost while it fills the volume of a worker, another one can take its place.
-    const hasStandIn = volumes.some(({ hostId }) => !view.abilitiesOf(hostId).canRunDataTasks);
-    await this.#onHosts(step, volumes, this.#tasks.fill, {
-      // A host may wait long for a slot. The places limit their own waits.
-      ...LONG_TIMEOUT,
-      retry: ({ code }, attempt) =>
-        hasStandIn && code === 'host-unreachable' && attempt < PERFORMERS_MAX ? RETRY_MS : undefined,
-    });
+    await this.#onHosts(step, volumes, this.#tasks.fill, (hostId) => this.#transferOptions(hostId));
     const totalBytes = volumes.reduce((sum, { data }) => sum + data.sizeBytes, 0);
     step.progress({ bytes: totalBytes, totalBytes });
+    await this.#awaitJobs(step);
+    return step.record.steps.flatMap(({ path, result }): string[] =>
+      path[0] === 'fill-volumes' && result ? JSON.parse(result) : [],
+    );
+  }
+
+  /** Stores the current data while the apps run, so that the backup after their stop has little left to do. */
+  async #prepareUndo(step: StepScope, { volumes: replaced }: Undo): Promise<void> {
+    const deps = this.#deps;
+    const { volumes } = planStackBackup(deps.records, this.#op.stack, {
+      cause: 'restore',
+      places: [IN_MESH],
+      replaced,
+    });
+    const copies = volumes.map(({ copy }) => copy);
+    const prepare = (inner: StepScope, hostId: HostId) => prepareOn(deps, inner, hostId, copies);
+    const failure = await failureOf(this.#onHosts(step, copies, prepare, (hostId) => this.#transferOptions(hostId)));
+    step.signal.throwIfAborted();
+    if (failure) throw notKept(failure);
+    await this.#awaitJobs(step);
+  }
+
+  /** Waits until no job uses the volumes, and checks the plan again. A job is never stopped, because nothing would start it again. */
+  async #awaitJobs(step: StepScope): Promise<void> {
+    const { records } = this.#deps;
+    const { volumes } = this.#op.input;
     const jobs = () => usersOf(records, volumes).filter((app) => isJob(app) && this.#isRunning(app));
     await step.wait(
       () => msg('restores.waiting-for-jobs', { apps: jobs().map(({ name }) => name) }),
@@ -160,9 +195,6 @@ class Restore {
       USUAL_TIMEOUT,
     );
     this.#check();
-    return step.record.steps.flatMap(({ path, result }): string[] =>
-      path[0] === 'fill-volumes' && result ? JSON.parse(result) : [],
-    );
   }
 
   #isRunning({ stack, name }: Pick<App, 'stack' | 'name'>): boolean {
@@ -184,13 +216,13 @@ class Restore {
     const replaced = volumes
       .flatMap(({ stack, volume }) => currentCopy(records, stack, volume) ?? [])
       .filter((copy) => problemOfCopy(copy, volumeHost.stateOf) === undefined);
-    await this.#onHosts(step, [...volumes, ...replaced], this.#tasks.confirmStop, {
+    await this.#onHosts(step, [...volumes, ...replaced], this.#tasks.confirmStop, () => ({
       // Switching needs half of the members and giving up needs more, so the two sides of a partition cannot do one each.
       retry: ({ code }) => (code === 'host-unreachable' && !view.conditions().majority ? RETRY_MS : undefined),
-    });
+    }));
   }
 
-  async #backUp(step: StepScope, { volumes: replaced, isDataOnly }: NonNullable<InPlace['undo']>): Promise<void> {
+  async #backUp(step: StepScope, { volumes: replaced, isDataOnly }: Undo): Promise<void> {
     const { stack, record } = this.#op;
     const order = { id: backupIdOf(record.id), places: [IN_MESH], replaced, isStopped: true };
     const only = isDataOnly && { only: replaced.map(keyOfVolume) };
@@ -198,7 +230,7 @@ class Restore {
       backUpStack({ ...order, ...only, cause: 'restore', deps: this.#deps, step: inner, failed: [] }, stack);
     const failure = await failureOf(step.step('back-up-stack', backUp, LONG_TIMEOUT));
     step.signal.throwIfAborted();
-    if (failure) throw new ShoalError(failure.code, msg('restores.not-kept', { reason: failure.codedMessage }));
+    if (failure) throw notKept(failure);
   }
 
   async #switch(step: StepScope, copyIds: readonly string[]): Promise<void> {
@@ -242,7 +274,8 @@ class Restore {
   /** A member that is cut off may have switched to the new copies. Then they are left to expire after a day. */
   async #discard(step: StepScope): Promise<void> {
     const { view, volumeHost } = this.#deps;
-    const wasFilling = findStep(step.record.steps, 'fill-volumes')?.state !== 'done';
+    const lastTransfer = this.#op.input.inPlace?.undo?.volumes.length ? 'prepare-undo' : 'fill-volumes';
+    const wasFilling = findStep(step.record.steps, lastTransfer)?.state !== 'done';
     if (view.aliveIds().length < view.memberIds().length && !(wasFilling && view.conditions().majority)) return;
     const reachable = this.#op.input.volumes.filter(({ hostId }) => volumeHost.stateOf(hostId) === 'up');
     await this.#onHosts(step, reachable, this.#tasks.discard);
@@ -276,6 +309,9 @@ class Restore {
     }));
   }
 }
+
+const notKept = ({ code, codedMessage: reason }: ShoalError) =>
+  new ShoalError(code, msg('restores.not-kept', { reason }));
 
 /** Chooses the advice that promises no more than the backup before the restore has. */
 function undoCodeOf(restoredCount: number, backedUpCount: number) {

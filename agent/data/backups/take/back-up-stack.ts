@@ -30,7 +30,10 @@ export async function backUpStack(order: BackupRun, stack: string): Promise<void
     record = withFailures({ ...record, definition: data }, failed);
     await finishBackup(run, record);
   } catch (error) {
-    await step.write(() => (isRecorded() ? [] : dropWrites(storedDataOf(record))));
+    // After an outage, the next backup continues from the volumes that this one has finished. See `unrecordedLists`.
+    const isResumable = error instanceof ShoalError && (error.outage ?? 'disk') !== 'disk';
+    const unwanted = storedDataOf(isResumable ? { ...record, volumes: [] } : record);
+    await step.write(() => (isRecorded() ? [] : dropWrites(unwanted)));
     throw error;
   }
   if (record.pausedMs)

@@ -24,6 +24,7 @@ import { openRepository } from '../targets/check-target.ts';
 import { backUpCatalog, backUpStacks } from './back-up-mesh.ts';
 import { backUpStack } from './back-up-stack.ts';
 import { type BackupRun, withoutAddresses } from './backup-run.ts';
+import { recoverAfterFailedBackup } from './recover-uploads.ts';
 
 /** Longer than the lock of a dead host lasts. */
 const LOCK_WAIT_MINUTES = 45;
@@ -88,6 +89,7 @@ async function openPlaces(deps: BackupsDeps, op: Op<BackupInput>): Promise<Pick<
       await openRepository(deps, name, true, step.signal).catch((error: unknown) =>
         Promise.reject(withoutAddresses(deps, op.record.stack, name, error)),
       );
+      await recoverAfterFailedBackup(deps, step, name);
     };
     const error = await failureOf(op.step(`open-target ${name}`, open, { retry }));
     if (error === undefined) continue;

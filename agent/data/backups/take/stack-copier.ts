@@ -32,6 +32,7 @@ import { tablesToRecord } from '../restore/table/list-tables.ts';
 import { scheduleOf } from '../schedules/core/schedules.ts';
 import { type BackupRun, recordFieldsOf } from './backup-run.ts';
 import { BACKUP_MAX_MS, type CopiedVolumes, checkRoomTask, copyVolumesTask, failedCopy } from './copy-tasks.ts';
+import { recoverAfterHostLoss } from './recover-uploads.ts';
 
 /** A backup waits this long for a host that is down, which covers a restart of its agent. */
 const HOST_WAIT_MS = 60_000;
@@ -52,6 +53,8 @@ export class StackCopier {
   /** When it began to wait for each host that is down, and for each operation that replaces data. */
   readonly #waitingSince = new Map<string, number>();
   readonly #bytesByTask = new Map<string, number>();
+  /** The hosts that were lost during their last task. */
+  readonly #lostHostIds = new Set<HostId>();
 
   constructor(run: BackupRun) {
     this.#run = run;
@@ -67,11 +70,12 @@ export class StackCopier {
 
   /**
    * Copies stacks within one pause. It starts again if that has failed because they have changed, as by the move of a volume.
+   * What it has stored until then stays, so that the next attempt does not send it again.
    *
    * @param onPlan is called at the instant whose databases and volumes the result has
    */
   async copy(stacks: readonly string[], onPlan?: () => void): Promise<CopiedStack[]> {
-    const { deps, step } = this.#run;
+    const { deps } = this.#run;
     const stateOf = (plans: readonly StackBackupPlan[]) => plans.map(({ facts }) => facts.fingerprint).join();
     const tables = await this.#listTables(stacks);
     for (let attempt = 1; ; attempt++) {
@@ -90,7 +94,6 @@ export class StackCopier {
         results.some(({ failed }) => failed.length > 0) && stateOf(this.plan(stacks)) !== stateOf(plans);
       if (!isRenamed && (!mayRecover || attempt >= ATTEMPTS_MAX))
         return plans.map((plan) => withinLimit(this.#recordOf(plan, results, tables)));
-      await step.write(() => dropWrites(results.flatMap((result) => result.volumes)));
     }
   }
 
@@ -202,7 +205,7 @@ export class StackCopier {
   async #checkRoom(volumes: readonly PlannedVolume[]): Promise<void> {
     const { deps, step, places, isDefault = false, freedBytes = 0 } = this.#run;
     const { stack } = step.record;
-    if (stack === undefined || places.some(isOffSite)) return;
+    if (stack === undefined || places.some(isOffSite) || this.#run.isStopped) return;
     for (const [hostId, own] of Map.groupBy(volumes, ({ copy }) => copy.hostId)) {
       const input = { stack, isDefault, freedBytes, sizeBytes: sumOf(own, ({ copy }) => copy.sizeBytes ?? 0) };
       const error = await failureOf(
@@ -216,6 +219,7 @@ export class StackCopier {
     for (let attempt = 1; ; attempt++) {
       await this.#waitFor(() => set.volumes);
       const [obstacle] = set.volumes.flatMap((volume) => this.obstacleOf(volume) ?? []);
+      if (obstacle === undefined && this.#lostHostIds.delete(set.hostId)) await recoverAfterHostLoss(this.#run);
       const result = obstacle?.error ?? (await this.#copySet(set, this.#pauseOf([set.hostId])));
       if (!(result instanceof ShoalError)) return result;
       if (result.code !== 'host-unreachable' || attempt >= ATTEMPTS_MAX) return failedSet(set.volumes, result);
@@ -280,8 +284,9 @@ export class StackCopier {
       return result;
     } catch (error) {
       step.signal.throwIfAborted();
-      if (error instanceof ShoalError) return error;
-      throw error;
+      if (!(error instanceof ShoalError)) throw error;
+      if (error.code === 'host-unreachable') this.#lostHostIds.add(hostId);
+      return error;
     }
   }
 

@@ -41,6 +41,8 @@ export type CopyChange =
   /** Records a new Docker volume that an operation fills. */
   | { readonly do: 'stage'; readonly copy: CopyFacts; readonly operationId: OperationId }
   | { readonly do: 'hand-over'; readonly copy: CopyRef; readonly handover: NonNullable<FillingCopy['handover']> }
+  /** Records that a restore has all the data of the copy on disk. */
+  | { readonly do: 'mark-filled'; readonly copy: CopyRef }
   /** Records a new Docker volume as a standby, or an update of a standby. */
   | {
       readonly do: 'update-standby';
@@ -109,6 +111,8 @@ function writesOf(view: CatalogView, change: CopyChange): Write[] {
       return stored ? [] : [ordinary({ ...factsOf(change.copy), state: 'filling', operationId: change.operationId })];
     case 'hand-over':
       return stored?.state === 'filling' ? [followUp({ ...stored, handover: change.handover })] : [];
+    case 'mark-filled':
+      return stored?.state === 'filling' ? [followUp({ ...stored, isFilled: true })] : [];
     case 'update-standby':
       return stored === undefined || stored.state === 'standby' ? [followUp(updatedStandby(view, stored, change))] : [];
     case 'activate':

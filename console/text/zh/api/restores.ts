@@ -32,6 +32,11 @@ export const restores = {
   'restores.changed': '“{name}”在规划恢复之后已更改。请重新开始恢复。',
   'restores.waiting-for-jobs': '正在等待 {apps} 的运行结束',
   'restores.not-kept': '无法备份当前数据。{reason} 如需在没有该备份的情况下恢复，请添加 --no-undo。',
+  'restores.not-prepared': '无法在应用运行期间准备 {volume} 的备份，因此应用会保持停止，直到读完其全部数据。{reason}',
+  'restores.downtime-changed-files':
+    '当前数据（{size}）会在应用运行期间备份。随后应用会保持停止，直到完整地重新读取在此期间更改过的每个文件。对于繁忙的数据库，这是其大部分数据。',
+  'restores.downtime-on-workers':
+    '这些卷位于工作主机上，因此应用会保持停止，直到重新读完其全部当前数据（{size}）：{names}。',
   'restores.switched': '所有卷都已是恢复的数据。',
   'restores.undo': '如需撤销恢复，请运行：shoal restore {stack} --backup {backup}{flags}',
   'restores.undo-partly':

@@ -57,6 +57,7 @@ export const steps: Record<keyof typeof english, string> = {
   'steps.deploy': '部署 {name}',
   'steps.fill-volumes': '填充卷的新副本',
   'steps.keep-apps': '让其余应用在条件允许时启动',
+  'steps.prepare-undo': '准备当前数据的备份',
   'steps.keep-data': '备份当前数据',
   'steps.leave-replicas': '将 {name} 转换为单个服务器',
   'steps.link-databases': '关联数据库',

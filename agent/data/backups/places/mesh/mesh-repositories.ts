@@ -4,6 +4,8 @@
  * 1. A backup starts from the files of the previous one, or from those of an attempt that was interrupted.
  * 2. restic adds what has changed, and then prunes everything but its new snapshot. No other backup sees either.
  * 3. The list of files is completed once two hosts have each of them.
+ *
+ * Apps are stopped for a backup that follows a preparation. So it has the prepared snapshot as its parent, and leaves the prune to the next.
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { ShoalError } from '../../../../../protocol/errors.ts';
@@ -21,6 +23,7 @@ import {
   type FileListHead,
   fileLists,
   filesOf,
+  pagesOf,
   passphrasePurposeOf,
   readFileList,
   typeOfFile,
@@ -28,7 +31,7 @@ import {
 import { unrecordedLists } from '../../../../storage/archives/core/kept-archives.ts';
 import type { PlacesDeps } from '../deps.ts';
 import type { PutOptions, PutOwner } from '../place.ts';
-import type { BackupRequest, Repository, ServedFiles } from '../restic/restic.ts';
+import type { BackupRequest, ParentSnapshot, Repository, ServedFiles } from '../restic/restic.ts';
 import type { Repositories } from '../restic/restic-place.ts';
 import { DraftRepository } from './draft-repository.ts';
 
@@ -56,11 +59,19 @@ export function newFileList(
   return { head, passphrase };
 }
 
+/** The result of a `put` with `isPreparation`. */
+interface Preparation extends ParentSnapshot {
+  readonly backupId: string;
+  readonly listId: string;
+}
+
 /** Implements the repositories of the place `mesh`. */
 export class MeshRepositories implements Repositories {
   readonly place = IN_MESH;
   readonly #deps: PlacesDeps;
   readonly #records: CatalogView;
+  /** By series. They are only in memory, because a power cut can keep a write and lose its ctime. */
+  readonly #preparations = new Map<string, Preparation>();
 
   constructor(deps: PlacesDeps) {
     this.#deps = deps;
@@ -81,9 +92,12 @@ export class MeshRepositories implements Repositories {
 
   async backUp(request: BackupRequest, options: Parameters<Repositories['backUp']>[1]) {
     const { restic, cipher, clock, log } = this.#deps;
-    const { stack, isDefault = false, signal } = options;
+    const { backupId, stack, isDefault = false, isPreparation = false, signal } = options;
     const series = this.#seriesOf(request.path, options);
-    const { previous, base, paid, hasIndex } = await this.#findBase(series);
+    const startedAtMs = clock.nowMs();
+    const prepared = isPreparation ? undefined : this.#preparationOf(series, backupId);
+    const { previous, base, paid, hasIndex } = await this.#findBase(series, prepared);
+    const parent = hasIndex && previous?.id === prepared?.listId ? prepared : undefined;
     const claim = {
       ...(stack && { stack }),
       ...operationOf(options),
@@ -98,15 +112,29 @@ export class MeshRepositories implements Repositories {
       await draft.begin();
       if (previous === undefined) await restic.init(repository, signal);
       else if (!hasIndex) await restic.rebuildIndex(repository, signal);
-      const { snapshotId, sizeBytes } = await restic.backUp(repository, request, signal);
-      if (previous !== undefined) await this.#prune(repository, signal);
+      const { snapshotId, sizeBytes } = await restic.backUp(
+        repository,
+        { ...request, isPreparation, ...(parent && { parent }) },
+        signal,
+      );
+      if (prepared !== undefined) draft.sizes.delete(`snapshots/${prepared.snapshotId}`);
+      else if (previous !== undefined) await this.#prune(repository, signal);
       await draft.complete(signal);
+      if (isPreparation) this.#preparations.set(series, { backupId, listId: head.id, snapshotId, startedAtMs });
       return { snapshotId, sizeBytes, addedBytes: draft.addedBytes, fileList: draft.ref };
     } catch (error) {
       if (!isWorthResuming(signal.aborted ? signal.reason : error))
         await draft.discard().catch((cause: unknown) => log.warn({ error: cause }, 'could not free a failed backup'));
       throw error;
     }
+  }
+
+  /** Returns what this agent has prepared for a backup. It forgets the preparations whose lists have expired. */
+  #preparationOf(series: string, backupId: string): Preparation | undefined {
+    for (const [key, { listId }] of this.#preparations)
+      if (pagesOf(this.#records, { id: listId, pages: 1 }).length === 0) this.#preparations.delete(key);
+    const preparation = this.#preparations.get(series);
+    return preparation?.backupId === backupId ? preparation : undefined;
   }
 
   /** A later stack of the same name shares nothing with this one. Nor does a backup after a rotation of the mesh key. */
@@ -119,15 +147,17 @@ export class MeshRepositories implements Repositories {
   }
 
   /** Finds the files to start from. Those that no reachable host has are left out, so that restic stores their data again. */
-  async #findBase(series: string) {
+  async #findBase(series: string, prepared: Preparation | undefined) {
     const { meshBlobs, clock } = this.#deps;
     const unrecorded = new Map(unrecordedLists(this.#records).map(({ list, untilMs }) => [list.id, untilMs]));
     const lists = fileLists(this.#records).filter(
       (list) => list.series === series && clock.nowMs() < (unrecorded.get(list.id) ?? Infinity),
     );
     const paid = filesOf(lists.findLast(({ id }) => !unrecorded.has(id)) ?? { pages: [] });
-    const previous = lists.at(-1);
-    const wanted = [...filesOf(previous ?? { pages: [] })].filter(([name]) => typeOfFile(name) !== 'snapshots');
+    const previous = lists.find(({ id }) => id === prepared?.listId) ?? lists.at(-1);
+    const wanted = [...filesOf(previous ?? { pages: [] })].filter(
+      ([name]) => typeOfFile(name) !== 'snapshots' || name === `snapshots/${prepared?.snapshotId}`,
+    );
     const found = await meshBlobs.replication.find(
       wanted.map(([name]) => digestOfFile(name)),
       true,

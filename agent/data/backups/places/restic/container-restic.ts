@@ -24,6 +24,8 @@ const OUTPUT_MAX_BYTES = 128 * 1024 ** 2;
 const FORGET_BATCH = 1_000;
 /** Other backups still use the old packs, so rewriting one adds data. The mesh therefore waits until that frees more. */
 const SERVED_PRUNE = ['--max-unused=20%'];
+/** Some file systems store times in whole seconds, so a write can get a time from before it happened. */
+const TIMESTAMP_MARGIN_MS = 2_000;
 const VOLUME_PATH = /^\/volumes\/[a-z0-9][^/]*\/\w[^/]*$/;
 
 const Config = Type.Object({ id: ResticId });
@@ -98,12 +100,8 @@ export class ContainerRestic implements Restic {
     await this.#text(repository, { args: ['init'], ...QUICK, timeoutMs: 5 * 60_000 }, signal);
   }
 
-  async backUp(
-    repository: Repository,
-    { source, path, tags, onProgress }: BackupRequest,
-    signal: AbortSignal,
-  ): Promise<BackupResult> {
-    // Each copy of a volume has new inodes, and a database can change a file without changing its size or mtime. So all is read.
+  async backUp(repository: Repository, request: BackupRequest, signal: AbortSignal): Promise<BackupResult> {
+    const { source, path, tags, onProgress } = request;
     const args = ['backup', '--json', '--host=shoal', ...tags.map((tag) => `--tag=${tag}`)];
     let run: ResticRun;
     if ('chunks' in source)
@@ -112,7 +110,7 @@ export class ContainerRestic implements Restic {
       run = { args: [...args, path], mount: { source: source.hostPath, target: path }, isLive: true, ...TRANSFER };
     else {
       const mount = { source: await this.#pathOf(source.dockerName, signal), target: path };
-      run = { args: [...args, '--force', path], mount, isLive: source.isLive === true, ...TRANSFER };
+      run = { ...volumeRun(args, mount, request), isLive: source.isLive === true };
     }
     let summary: Type.Static<typeof Summary> | undefined;
     for await (const line of createInterface(Readable.from(this.#containers.run(repository, run, signal)))) {
@@ -265,6 +263,28 @@ export class ContainerRestic implements Restic {
     if (path !== undefined && (await stat(path).catch(() => undefined))) return path;
     throw new ShoalError('not-found', msg('volume-files.not-found', { volume }));
   }
+}
+
+/** Returns the run that backs up a volume. `run-restic.sh` explains how a backup with a parent misses no write. */
+function volumeRun(
+  args: readonly string[],
+  mount: NonNullable<ResticRun['mount']>,
+  { path, parent, isPreparation }: BackupRequest,
+): ResticRun {
+  // Each copy of a volume has new inodes, and a database can change a file without changing its size or mtime. So all is read.
+  if (parent === undefined)
+    return {
+      args: [...args, '--force', path],
+      mount,
+      env: isPreparation ? { IS_PREPARATION: 'yes' } : {},
+      ...TRANSFER,
+    };
+  return {
+    args: [...args, `--parent=${parent.snapshotId}`, path],
+    mount: { ...mount, isWritable: true },
+    env: { CHANGED_SINCE: String(Math.floor((parent.startedAtMs - TIMESTAMP_MARGIN_MS) / 1_000)) },
+    ...TRANSFER,
+  };
 }
 
 const missingSnapshot = ({ address }: Repository, id: string) =>

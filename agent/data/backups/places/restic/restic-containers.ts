@@ -57,6 +57,8 @@ export interface ResticRun {
   /** The only data that the container sees. */
   readonly mount?: CreateContainer['files'][number];
   readonly input?: AsyncIterable<Uint8Array>;
+  /** Variables that `run-restic.sh` reads. */
+  readonly env?: Readonly<Record<string, string>>;
   /** Ends the run once restic has retried this many requests. */
   readonly retriesMax?: number;
   /** Apps are writing to the mount, so a file may be deleted before restic reads it. */
@@ -153,7 +155,7 @@ export class ResticContainers {
 
   async #start(
     repository: Repository,
-    { args, mount }: ResticRun,
+    { args, mount, env }: ResticRun,
     { stack, ended }: { readonly stack: AsyncDisposableStack; readonly ended: AbortController },
     signal: AbortSignal,
   ) {
@@ -182,7 +184,7 @@ export class ResticContainers {
       image: PAUSE_IMAGE,
       entrypoint: ['/bin/sh', '/work/run'],
       command: [...args, ...optionsOf(repository)],
-      env: { ...programs.env, HOME: '/tmp', VOLUME: mount?.target ?? '' },
+      env: { ...programs.env, ...env, HOME: '/tmp', VOLUME: mount?.target ?? '' },
       labels: {},
       network: served ? 'none' : 'host',
       ports: [],

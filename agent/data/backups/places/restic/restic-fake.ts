@@ -46,6 +46,13 @@ export class FakeBackupServer {
   }
 }
 
+/** Returns the share of a volume's bytes that is in files which differ from those of a snapshot. */
+function changedShare({ content: before }: FakeSnapshot, after: FakeSnapshot['content']): number {
+  if (before instanceof Uint8Array || after instanceof Uint8Array) return 1;
+  const changed = [...after].flatMap(([path, text]) => (before.get(path) === text ? [] : text));
+  return changed.join('').length / Math.max(1, [...after.values()].join('').length);
+}
+
 /** One host's restic. It works on the volumes of a fake engine, and each character of a file counts as one byte. */
 export class FakeRestic implements Restic {
   server: FakeBackupServer;
@@ -54,7 +61,7 @@ export class FakeRestic implements Restic {
   isCutOff = false;
   /** How long a backup, restore, prune or check takes. */
   transferMs = 200;
-  /** How long a backup or restore takes with a repository in the mesh. */
+  /** How long a backup or restore takes with a repository in the mesh. A backup with a parent takes the share of its changed files. */
   servedMs = 0;
   /** The files of this host's paths. */
   readonly hostPaths = new Map<string, Map<string, string>>();
@@ -103,7 +110,7 @@ export class FakeRestic implements Restic {
 
   async backUp(
     repository: Repository,
-    { source, path, tags, onProgress }: BackupRequest,
+    { source, path, tags, parent, onProgress }: BackupRequest,
     signal: AbortSignal,
   ): Promise<BackupResult> {
     const served = this.#served(repository, signal);
@@ -114,7 +121,8 @@ export class FakeRestic implements Restic {
     onProgress?.(Math.floor(sizeBytes / 2));
     if (served !== undefined) {
       const time = new Date(this.#clock.nowMs()).toISOString();
-      const wait = (packs: number) => this.#wait(this.servedMs / packs, signal);
+      const share = parent ? changedShare(await served.snapshot(parent.snapshotId), content) : 1;
+      const wait = (packs: number) => this.#wait((this.servedMs * share) / packs, signal);
       return { ...(await served.backUp({ time, path, tags, content }, wait)), sizeBytes };
     }
     return this.#locked(repository, false, this.transferMs, signal, ({ snapshots }) => {

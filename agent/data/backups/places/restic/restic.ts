@@ -39,11 +39,22 @@ type BackupSource =
   /** The content of one file. Its error is passed on, and leaves no snapshot. */
   | { readonly chunks: AsyncIterable<Uint8Array> };
 
+/** A snapshot that was taken of the same Docker volume with `isPreparation`, since the host has booted. */
+export interface ParentSnapshot {
+  readonly snapshotId: string;
+  /** A time before that backup began, on this host's clock. */
+  readonly startedAtMs: number;
+}
+
 export interface BackupRequest {
   readonly source: BackupSource;
   /** Where the source is in the snapshot. */
   readonly path: string;
   readonly tags: readonly string[];
+  /** The snapshot of this volume will be the `parent` of another. */
+  readonly isPreparation?: boolean;
+  /** Reads only the files of a volume that may have changed since this snapshot began. Nothing may write to the volume. */
+  readonly parent?: ParentSnapshot;
   /** Reports the bytes that have been read so far. */
   readonly onProgress?: (bytes: number) => void;
 }

@@ -6,6 +6,8 @@ sparse='' program=restic
 [ ! -d /restic ] || program='/restic/ld.so --library-path /restic /restic/restic'
 cd /tmp && mkfifo stdin stdout stderr || exit 1
 if [ "$1" = restore ] && $program help restore | grep -q -e --sparse; then sparse=yes; set -- "$@" --sparse; fi
+[ -z "\${IS_PREPARATION:-}" ] || sync -f "$VOLUME" || exit 1
+[ -z "\${CHANGED_SINCE:-}" ] || find "$VOLUME" -type f -newerct "@$CHANGED_SINCE" -exec touch -a -c -h {} + || set -- "$@" --force
 if [ -S /work/rest ]; then
   socat -b 262144 TCP4-LISTEN:8000,bind=127.0.0.1,fork,nodelay UNIX-CONNECT:/work/rest &
   socat -u /dev/null TCP4:127.0.0.1:8000,retry=1000,interval=0.01 || exit 1
@@ -17,6 +19,7 @@ socat -u - UNIX-CONNECT:/work/stderr <stderr & err=$!
 { socat -u UNIX-CONNECT:/work/alive -; kill -INT $restic; sleep 10; kill -KILL -1; } &
 wait $restic; status=$?
 wait $out $err
+[ -z "\${IS_PREPARATION:-}" ] || sleep 1
 [ "$1:$status" = restore:0 ] || exit $status
 [ -n "$sparse" ] || find "$VOLUME" -type f -size +64k ! -perm /111 -exec sh -c '
   for file; do touch -r "$file" /tmp/times && fallocate --dig-holes "$file"; touch -r /tmp/times "$file"; done' - {} +

@@ -8,6 +8,11 @@ sparse='' program=restic
 [ ! -d /restic ] || program='/restic/ld.so --library-path /restic /restic/restic'
 cd /tmp && mkfifo stdin stdout stderr || exit 1
 if [ "$1" = restore ] && $program help restore | grep -q -e --sparse; then sparse=yes; set -- "$@" --sparse; fi
+# With --parent, restic skips the files whose inode, ctime, mtime and size are as in that snapshot. But a file can change after restic
+# has read it and keep all four: within one tick of the clock, or through mmap while the page is dirty. So the parent's run first makes
+# all pages clean, after which every write sets a ctime. The second run gives the files with such a ctime a new one, by setting their atime.
+[ -z "${IS_PREPARATION:-}" ] || sync -f "$VOLUME" || exit 1
+[ -z "${CHANGED_SINCE:-}" ] || find "$VOLUME" -type f -newerct "@$CHANGED_SINCE" -exec touch -a -c -h {} + || set -- "$@" --force
 # restic 0.14 cannot connect to a Unix socket.
 if [ -S /work/rest ]; then
   socat -b 262144 TCP4-LISTEN:8000,bind=127.0.0.1,fork,nodelay UNIX-CONNECT:/work/rest &
@@ -21,6 +26,8 @@ socat -u - UNIX-CONNECT:/work/stderr <stderr & err=$!
 { socat -u UNIX-CONNECT:/work/alive -; kill -INT $restic; sleep 10; kill -KILL -1; } &
 wait $restic; status=$?
 wait $out $err
+# That new ctime must differ from the one in this snapshot, even if the file system stores whole seconds.
+[ -z "${IS_PREPARATION:-}" ] || sleep 1
 [ "$1:$status" = restore:0 ] || exit $status
 # Before 0.15, restic cannot restore holes. They are made afterwards, except in programs, which could lose their capabilities.
 [ -n "$sparse" ] || find "$VOLUME" -type f -size +64k ! -perm /111 -exec sh -c '

@@ -1,0 +1,36 @@
+/*
+ * Until a restore stops its apps, waiting harms nobody. So its transfers outlast short outages, and keep what they have finished.
+ *
+ * - A member that is down gets time for a reboot. Its task goes on if it was only cut off.
+ * - A member that works for a worker gets no such time, because another one can take its place.
+ * - A transfer that has lost its source, its worker or Docker is tried again.
+ */
+import type { ErrorCode } from '../../../../../protocol/errors.ts';
+import { backoffMs } from '../../../../foundation/lib/core/backoff.ts';
+
+export const HOST_WAIT_MS = 3 * 60_000;
+/** The delays between these attempts add up to 91 s. */
+const ATTEMPTS_MAX = 8;
+const RETRY_MS = { first: 1_000, max: 30_000 };
+
+/** `not-ready` is missing, because every failure of restic without a known cause has that code. */
+const connectionCodes: readonly ErrorCode[] = [
+  'host-unreachable',
+  'upstream-unavailable',
+  'engine-unavailable',
+  'not-replicated',
+];
+
+export const isLostConnection = (code: ErrorCode): boolean => connectionCodes.includes(code);
+
+/** Returns the time until the next attempt of a transfer, or undefined to fail. With `isMemberLost`, its host has had `HOST_WAIT_MS`. */
+export const retryDelayMs = (code: ErrorCode, attempt: number, isMemberLost: boolean): number | undefined =>
+  isLostConnection(code) && !isMemberLost && attempt < ATTEMPTS_MAX
+    ? backoffMs(attempt, RETRY_MS.first, RETRY_MS.max)
+    : undefined;
+
+/** Returns a host task with the usual wait for a lost host, if another member can do its work. */
+export function withoutWaitForStandIn<Task extends { readonly hostLostMs?: number }>(task: Task, hasStandIn: boolean) {
+  const { hostLostMs: _, ...usual } = task;
+  return hasStandIn ? usual : task;
+}
