@@ -84,6 +84,7 @@ export const calls = {
   'calls.quota.admit': 'checking the quota',
   'calls.nat.check': 'checking whether a host is behind NAT',
   'calls.restores.confirm-stop': 'checking that the apps have stopped',
+  'calls.restores.prepare-undo': 'preparing the backup of the current data',
   'calls.restores.discard': 'deleting the new copies',
   'calls.restores.fill': 'filling the volumes',
   'calls.restores.copy-file': 'copying the file',

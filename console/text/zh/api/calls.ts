@@ -85,6 +85,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.quota.admit': '检查配额',
   'calls.nat.check': '检查主机是否位于 NAT 之后',
   'calls.restores.confirm-stop': '检查应用是否已停止',
+  'calls.restores.prepare-undo': '准备当前数据的备份',
   'calls.restores.discard': '删除新副本',
   'calls.restores.fill': '填充卷',
   'calls.restores.copy-file': '复制文件',
