@@ -60,7 +60,7 @@ it('keeps the finished volumes of a backup that an outage has failed, for the ne
       // The backup before a restore has all volumes or none. The second host is lost in its last put.
       const backUp = second.restic.backUp.bind(second.restic);
       const slow = vi.spyOn(second.restic, 'backUp').mockImplementation((repository, request, signal) => {
-        second.restic.servedMs = request.isPreparation ? 0 : 1e12;
+        second.restic.servedMs = request.isPreparation ? 0 : 3_600_000;
         return backUp(repository, request, signal);
       });
       const id = await shop.start();
