@@ -194,16 +194,20 @@ for line in sys.stdin: memory[:3] = line[:3].encode(); print(flush=True)`;
     const writer = spawn('python3', ['-c', script], { cwd: source });
     const writeMapped = (text: string) => writer.stdin.write(`${text}\n`) && once(writer.stdout, 'data');
     // restic reads the keys after the sync, so this page is dirty while restic reads it, and its next write sets no time.
-    const { read } = repository.served;
+    const { read, write } = repository.served;
     let dirtied: unknown;
     repository.served.read = async function* (...args) {
       dirtied ??= writeMapped('one');
       await dirtied;
       yield* read(...args);
     };
+    repository.served.write = async (file, ...rest) => {
+      if (file.type === 'snapshots') await writeMapped('two');
+      return write(file, ...rest);
+    };
     const live = { ...request, source: { dockerName, isLive: true }, isPreparation: true };
     const { snapshotId } = await restic.backUp(repository, live, signal);
-    await writeMapped('two');
+    repository.served.write = write;
     writer.stdin.end();
     await once(writer, 'exit');
     sh(source, 'touch -r rewritten added; echo new >rewritten; touch -r added rewritten; rm removed');

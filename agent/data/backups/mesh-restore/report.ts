@@ -93,7 +93,8 @@ async function unfinishedVolumes({ records, view }: MeshRestoreDeps, restorer: V
       if (operation !== undefined) {
         const reason = msg('offsite-restore.copying', { host: view.nameOf(destinationOf(operation) ?? copy.hostId) });
         const { bytes, totalBytes } = amountsOf(operation);
-        items.push({ ...itemOf('volume', name, { state: 'working', reason }), bytes, totalBytes });
+        const finding = retryOf(operation) ?? { state: 'working', reason };
+        items.push({ ...itemOf('volume', name, finding), bytes, totalBytes });
       } else if (!isCurrent(records, copy)) {
         if (step.kind === 'move') items.push(itemOf('volume', name, WORKING));
       } else if (isLeftBehind(records, stack, volume))
@@ -110,6 +111,14 @@ async function unfinishedVolumes({ records, view }: MeshRestoreDeps, restorer: V
     }
   }
   return items;
+}
+
+/** Returns why a restore is waiting for its next attempt, if it is. */
+function retryOf(work: VolumeWork): Finding | undefined {
+  const step = isRestore(work)
+    ? work.steps.find(({ state, attempt = 1 }) => state === 'waiting' && attempt > 1)
+    : undefined;
+  return step?.detail === undefined ? undefined : blocked(fromDetail({ ...step, detail: step.detail }));
 }
 
 function destinationOf(work: VolumeWork): HostId | undefined {

@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { pause } from '../../../../agent/foundation/lib/pause.ts';
 import { fileLists, filesOf } from '../../../../agent/storage/archives/core/file-lists.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import { onlyReplica } from '../../storage/volumes/scenario.ts';
@@ -59,8 +60,8 @@ it('keeps the finished volumes of a backup that an outage has failed, for the ne
       onlyReplica(mesh).files.set('large', textOfPacks(2));
       // The backup before a restore has all volumes or none. The second host is lost in its last put.
       const backUp = second.restic.backUp.bind(second.restic);
-      const slow = vi.spyOn(second.restic, 'backUp').mockImplementation((repository, request, signal) => {
-        second.restic.servedMs = request.isPreparation ? 0 : 3_600_000;
+      const slow = vi.spyOn(second.restic, 'backUp').mockImplementation(async (repository, request, signal) => {
+        if (!request.isPreparation) await pause(mesh.clock, 3_600_000, signal);
         return backUp(repository, request, signal);
       });
       const id = await shop.start();
