@@ -5,7 +5,7 @@
  * - A member that works for a worker gets no such time, because another one can take its place.
  * - A transfer that has lost its source, its worker or Docker is tried again.
  */
-import type { ErrorCode } from '../../../../../protocol/errors.ts';
+import { type ErrorCode, outageOf } from '../../../../../protocol/errors.ts';
 import { backoffMs } from '../../../../foundation/lib/core/backoff.ts';
 
 export const HOST_WAIT_MS = 3 * 60_000;
@@ -13,15 +13,9 @@ export const HOST_WAIT_MS = 3 * 60_000;
 const ATTEMPTS_MAX = 8;
 const RETRY_MS = { first: 1_000, max: 30_000 };
 
-/** `not-ready` is missing, because every failure of restic without a known cause has that code. */
-const connectionCodes: readonly ErrorCode[] = [
-  'host-unreachable',
-  'upstream-unavailable',
-  'engine-unavailable',
-  'not-replicated',
-];
-
-export const isLostConnection = (code: ErrorCode): boolean => connectionCodes.includes(code);
+/** Checks whether a host, Docker or a target was unavailable. `not-ready` does not count: any failure of restic can have that code. */
+export const isLostConnection = (code: ErrorCode): boolean =>
+  code !== 'not-ready' && ['host', 'docker', 'external'].includes(outageOf(code) ?? '');
 
 /** Returns the time until the next attempt of a transfer, or undefined to fail. With `isMemberLost`, its host has had `HOST_WAIT_MS`. */
 export const retryDelayMs = (code: ErrorCode, attempt: number, isMemberLost: boolean): number | undefined =>
