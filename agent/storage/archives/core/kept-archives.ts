@@ -1,5 +1,6 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { BackupOrigin } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { FileListRef } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { BlobClaim } from '../../../../protocol/schemas/images/image.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
@@ -17,6 +18,8 @@ const AFTER_OPERATION_MS = 5 * 60_000;
 const UPLOAD_MS = 6 * 3_600_000;
 /** The files of a backup that has failed wait this long for the next attempt. */
 const RESUME_MS = 24 * 3_600_000;
+/** How long the size of a backup predicts that of the next. A refusal that rests on it ends then. */
+export const PREDICTION_MS = 7 * 24 * 3_600_000;
 
 export interface KeptArchive {
   readonly storedBytes: number;
@@ -49,22 +52,31 @@ function expiryMsOf(view: CatalogView, { operationId, at }: Pick<BlobClaim, 'ope
   return operation.finishedAt === undefined ? Infinity : Date.parse(operation.finishedAt) + AFTER_OPERATION_MS;
 }
 
+/** Returns the file lists that backups refer to. */
+export const recordedLists = (view: CatalogView): FileListRef[] =>
+  fileListsIn(view.list(backupRecords.prefix()).flatMap(({ value }) => value.volumes));
+
 /**
- * Returns the file lists that no backup refers to, each with the time until which its blobs stay. They stay while its operation runs.
+ * Returns the file lists that no backup refers to, each with the time from which it may be deleted. It stays while its operation runs.
  * The latest list of a series stays for another day, so that the next backup sends only what that one lacks.
  */
 export function unrecordedLists(view: CatalogView): { list: FileList; untilMs: number }[] {
-  const volumes = view.list(backupRecords.prefix()).flatMap(({ value }) => value.volumes);
-  const recorded = new Set(fileListsIn(volumes).map(({ id }) => id));
+  const recorded = new Set(recordedLists(view).map(({ id }) => id));
   const all = fileLists(view);
   const latest = new Map(all.map((list) => [list.series, list]));
   return all
     .filter(({ id }) => !recorded.has(id))
     .map((list) => ({
       list,
-      untilMs: expiryMsOf(view, list.claim) + (latest.get(list.series) === list ? RESUME_MS : 0),
+      untilMs: expiryMsOf(view, list.claim) + (latest.get(list.series) === list ? keptMsOf(list) : 0),
     }));
 }
+
+const keptMsOf = ({ shortage }: FileList): number => (shortage ? PREDICTION_MS : RESUME_MS);
+
+/** Returns the lists of interrupted backups that stay only so that the next backup can continue from them. */
+export const leftoverLists = (view: CatalogView, nowMs: number): FileList[] =>
+  unrecordedLists(view).flatMap(({ list }) => (!list.shortage && expiryMsOf(view, list.claim) <= nowMs ? list : []));
 
 /** Returns the blobs that a record or a claim keeps. With `hasClaims`, the result also depends on time and on operations. */
 export function keptArchives(view: CatalogView, nowMs: number) {
@@ -93,7 +105,9 @@ export function keptArchives(view: CatalogView, nowMs: number) {
   for (const { digest, claim } of view.list(hiddenBlobRecords.prefix()).map(({ value }) => value))
     if (claim && !archives.has(digest) && nowMs < expiryMsOf(view, claim))
       keep([{ digest, storedBytes: claim.sizeBytes }], ofStack(claim.stack, claim.isBudgeted));
-  const claimed = unrecordedLists(view).filter(({ untilMs }) => nowMs < untilMs);
-  for (const { list } of claimed) keep(blobsOfFiles(filesOf(list)), ofStack(list.claim.stack, list.claim.isBudgeted));
-  return { archives, hasClaims: archives.size > recorded || claimed.length > 0 };
+  const hasClaims = archives.size > recorded;
+  // Even an expired list keeps its blobs until it is deleted, because a member that is cut off may have recorded its backup.
+  for (const { list } of unrecordedLists(view))
+    keep(blobsOfFiles(filesOf(list)), ofStack(list.claim.stack, list.claim.isBudgeted));
+  return { archives, hasClaims };
 }

@@ -48,6 +48,13 @@ export const FileListPage = Type.Object({
   /** False while restic may still add files. */
   isComplete: Type.Boolean(),
   claim: Type.Omit(BlobClaim, ['sizeBytes']),
+  /**
+   * Set if the backup has run out of room, and then the list is empty. It would have added `neededBytes` for a volume of `sizeBytes`,
+   * while its temporary copy took `copyBytes`.
+   */
+  shortage: Type.Optional(
+    Type.Object({ volume: Type.String(), neededBytes: Bytes, copyBytes: Bytes, sizeBytes: Bytes }),
+  ),
 });
 export type FileListPage = Type.Static<typeof FileListPage>;
 
@@ -61,10 +68,13 @@ const snapshot = {
   diskBytes: Type.Optional(Bytes),
 };
 
+/** When the mesh found that no member has all of this data. */
+const lostAt = Type.Optional(Timestamp);
+
 /** Where one volume or one file of a backup is, in one place. In the mesh, only volumes are snapshots. The API never returns it. */
 export const DataRef = Type.Union([
-  Type.Object({ place: Type.Literal(IN_MESH), ...StoredArchive.properties }),
-  Type.Object({ place: Name, ...snapshot, fileList: Type.Optional(FileListRef) }),
+  Type.Object({ place: Type.Literal(IN_MESH), ...StoredArchive.properties, lostAt }),
+  Type.Object({ place: Name, ...snapshot, fileList: Type.Optional(FileListRef), lostAt }),
 ]);
 export type DataRef = Type.Static<typeof DataRef>;
 export type SnapshotRef = Extract<DataRef, { snapshotId: string }>;
