@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
@@ -17,6 +18,7 @@ import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { holderOf, replicatedSinceOf } from '../../databases/ha/core/replicas.ts';
 import { leftOutOf } from '../core/coverage.ts';
 import { isAllOrNothing } from '../core/operations.ts';
+import { doesNotFit, pausesInVain } from '../core/pauses.ts';
 import { backupFailure, isOffSite, sumOf, withFailures } from '../core/places.ts';
 import {
   describePlanned,
@@ -41,6 +43,8 @@ import {
   copyVolumesTask,
   failedCopy,
 } from './copy-tasks.ts';
+import { interruptsApps, whyNotToPause } from './pauses.ts';
+import { recoverAfterHostLoss } from './recover-uploads.ts';
 
 /** A backup waits this long for a host that is down, which covers a restart of its agent. */
 const HOST_WAIT_MS = 60_000;
@@ -69,6 +73,8 @@ export class StackCopier {
   /** When it began to wait for each host that is down, and for each operation that replaces data. */
   readonly #waitingSince = new Map<string, number>();
   readonly #bytesByTask = new Map<string, { bytes: number; totalBytes: number }>();
+  /** The hosts that were lost during their last task. */
+  readonly #lostHostIds = new Set<HostId>();
 
   constructor(run: BackupRun) {
     this.#run = run;
@@ -84,11 +90,12 @@ export class StackCopier {
 
   /**
    * Copies stacks within one pause. It starts again if that has failed because they have changed, as by the move of a volume.
+   * What it has stored until then stays, so that the next attempt does not send it again.
    *
    * @param onPlan is called at the instant whose databases and volumes the result has
    */
   async copy(stacks: readonly string[], onPlan?: () => void): Promise<CopiedStack[]> {
-    const { deps, step } = this.#run;
+    const { deps } = this.#run;
     const stateOf = (plans: readonly StackBackupPlan[]) => plans.map(({ facts }) => facts.fingerprint).join();
     const tables = await this.#listTables(stacks);
     for (let attempt = 1; ; attempt++) {
@@ -109,7 +116,6 @@ export class StackCopier {
       const mayRecover = hasChanged || (attempt === 1 && results.some(isCutShort));
       if (!isRenamed && (!mayRecover || attempt >= ATTEMPTS_MAX))
         return plans.map((plan) => withinLimit(this.#recordOf(plan, results, tables)));
-      await step.write(() => dropWrites(results.flatMap((result) => result.volumes)));
     }
   }
 
@@ -185,28 +191,38 @@ export class StackCopier {
     if (blocked.length > 0 && isAllOrNothing(cause)) return results;
     await this.#checkRoom(ready);
     const mode = isStopped ? 'stopped' : wanted;
-    const all = await withOnlineSets(this.#run, replicaSets(deps.records, ready, this.#run));
+    const planned = await withOnlineSets(this.#run, replicaSets(deps.records, ready, this.#run));
+    let refusal = await whyNotToPause(this.#run, planned);
+    const all = planned.filter((set) => !(refusal && interruptsApps(set)));
+    results.push(...planned.flatMap((set) => (all.includes(set) ? [] : failedSet(set.volumes, refusal))));
     // A replica with another mode is copied alone, so that nothing else is stopped with it.
     const { shared = [], alone = [] } = Object.groupBy(all, (set) =>
       set.mode === mode && all.length > 1 ? 'shared' : 'alone',
     );
     const byTask = Map.groupBy(shared, ({ hostId, online }) => online ?? hostId);
     const together = this.#pauseOf(shared);
+    const missed: Message[] = [];
     await Promise.all(
       [...byTask.values()].map(async (sets) => {
         const ofHost = sets.flatMap((set) => set.volumes);
         const result = await this.#copySet({ ...(sets[0] ?? assert.fail()), volumes: ofHost }, together);
+        if (result instanceof ShoalError && doesNotFit(result.codedMessage)) refusal ??= result;
         if (!(result instanceof ShoalError)) results.push(result);
         else if (isAllOrNothing(cause) || result.codedMessage.code.endsWith('too-slow'))
           results.push(failedSet(ofHost, result));
         else {
-          // A volume that cannot be copied must not keep the rest of its stack out of the backup.
+          // A volume that cannot be copied for another reason must not keep the rest of its stack out of the backup.
           alone.push(...sets);
-          step.note(msg('backing-up.missed-pause', { names: ofHost.map(keyOfVolume), reason: result.codedMessage }));
+          missed.push(msg('backing-up.missed-pause', { names: ofHost.map(keyOfVolume), reason: result.codedMessage }));
         }
       }),
     );
+    for (const note of refusal ? [] : missed) step.note(note);
     for (const set of alone) {
+      if (refusal && interruptsApps(set)) {
+        results.push(failedSet(set.volumes, refusal));
+        continue;
+      }
       const result = await this.#copyAlone(set);
       const isSeparate = all.length > 1;
       results.push({
@@ -221,7 +237,7 @@ export class StackCopier {
   async #checkRoom(volumes: readonly PlannedVolume[]): Promise<void> {
     const { deps, step, places, isDefault = false, freedBytes = 0 } = this.#run;
     const { stack } = step.record;
-    if (stack === undefined || places.some(isOffSite)) return;
+    if (stack === undefined || places.some(isOffSite) || this.#run.isStopped) return;
     for (const [hostId, own] of Map.groupBy(volumes, ({ copy }) => copy.hostId)) {
       const input = {
         stack,
@@ -241,6 +257,7 @@ export class StackCopier {
     for (let attempt = 1; ; attempt++) {
       await this.#waitFor(() => set.volumes);
       const [obstacle] = set.volumes.flatMap((volume) => this.obstacleOf(volume) ?? []);
+      if (obstacle === undefined && this.#lostHostIds.delete(set.hostId)) await recoverAfterHostLoss(this.#run);
       const result = obstacle?.error ?? (await this.#copySet(set, this.#pauseOf([set])));
       if (!(result instanceof ShoalError)) return result;
       if (result.code !== 'host-unreachable' || attempt >= ATTEMPTS_MAX) return failedSet(set.volumes, result);
@@ -276,11 +293,12 @@ export class StackCopier {
   async #runTask({ hostId, mode, volumes, online }: CopiedSet, together: Pause): Promise<CopiedVolumes | ShoalError> {
     const { deps, step, id: backupId, places, command, isDefault = false, freedBytes = 0, isStopped } = this.#run;
     const { stack } = step.record;
-    const wanted = volumes.map(({ stack, copy, volume }) => ({
-      stack,
-      name: copy.volume,
-      copyId: copy.id,
-      command: isStopped ? [] : (command ?? backupSettingOf(deps.records, volume, 'backupCommand') ?? []),
+    const wanted = volumes.map((each) => ({
+      stack: each.stack,
+      name: each.copy.volume,
+      copyId: each.copy.id,
+      command: isStopped ? [] : (command ?? backupSettingOf(deps.records, each.volume, 'backupCommand') ?? []),
+      ...(this.#run.cause === 'schedule' && { pausesInVain: pausesInVain(deps.records, each, mode) }),
     }));
     const input = {
       backupId,
@@ -315,8 +333,9 @@ export class StackCopier {
       return result;
     } catch (error) {
       step.signal.throwIfAborted();
-      if (error instanceof ShoalError) return error;
-      throw error;
+      if (!(error instanceof ShoalError)) throw error;
+      if (error.code === 'host-unreachable') this.#lostHostIds.add(hostId);
+      return error;
     }
   }
 

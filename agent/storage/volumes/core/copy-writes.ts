@@ -29,7 +29,7 @@ type Changes<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
 /** What the host of a copy finds out about it. */
 export type Observation = Changes<
   Pick<ActiveCopy, 'sizeBytes' | 'writtenAt' | 'isMissing' | 'isDisposable' | 'keptSince' | 'hadWriter'> &
-    Pick<ActiveCopy, 'hostId' | 'hostName' | 'standbyProblem' | 'staleStandbyAt'>
+    Pick<ActiveCopy, 'hostId' | 'hostName' | 'standbyProblem' | 'staleStandbyAt' | 'lastPause'>
 >;
 
 /** What a copy gets when it becomes current. By default, `dataSince` and `database` are those of the copy that it replaces. */
@@ -41,6 +41,8 @@ export type CopyChange =
   /** Records a new Docker volume that an operation fills. */
   | { readonly do: 'stage'; readonly copy: CopyFacts; readonly operationId: OperationId }
   | { readonly do: 'hand-over'; readonly copy: CopyRef; readonly handover: NonNullable<FillingCopy['handover']> }
+  /** Records that a restore has all the data of the copy on disk. */
+  | { readonly do: 'mark-filled'; readonly copy: CopyRef }
   /** Records a new Docker volume as a standby, or an update of a standby. */
   | {
       readonly do: 'update-standby';
@@ -109,6 +111,8 @@ function writesOf(view: CatalogView, change: CopyChange): Write[] {
       return stored ? [] : [ordinary({ ...factsOf(change.copy), state: 'filling', operationId: change.operationId })];
     case 'hand-over':
       return stored?.state === 'filling' ? [followUp({ ...stored, handover: change.handover })] : [];
+    case 'mark-filled':
+      return stored?.state === 'filling' ? [followUp({ ...stored, isFilled: true })] : [];
     case 'update-standby':
       return stored === undefined || stored.state === 'standby' ? [followUp(updatedStandby(view, stored, change))] : [];
     case 'activate':
@@ -169,7 +173,13 @@ const factsOf = (copy: CopyFacts): CopyFacts =>
 const unconfirmed = ({ confirmedFor: _, ...copy }: ActiveCopy): ActiveCopy => copy;
 
 function observed(copy: VolumeCopy, observation: Observation): VolumeCopy {
-  const { isDisposable: _disposable, keptSince: _kept, hadWriter: _writer, ...ofStandby } = observation;
+  const {
+    isDisposable: _disposable,
+    keptSince: _kept,
+    hadWriter: _writer,
+    lastPause: _pause,
+    ...ofStandby
+  } = observation;
   const { standbyProblem: _problem, staleStandbyAt: _stale, ...facts } = ofStandby;
   if (copy.state === 'active')
     return changed<ActiveCopy>(copy, { ...observation, ...(copy.hadWriter && { hadWriter: true }) });
