@@ -55,14 +55,19 @@ function serverOn(files: Files, clock: Clock) {
   };
 }
 
+/** The file of an online backup that has its log. */
+export const BACKED_UP_LOG = 'pg_wal/000000010000000000000000';
+
+/** Returns the rows that a server has after it has recovered from that file. */
+export const rowsOfLog = (log: string): string => rowsAfter(commitsIn(log.replaceAll('\0', '')));
+
 function recover(files: Files): void {
-  const segment = 'pg_wal/000000010000000000000000';
   if (!files.delete('backup_label')) return;
-  const wal = (files.get(segment) ?? assert.fail('the backup has no log')).replaceAll('\0', '');
-  const rows = rowsAfter(commitsIn(wal));
+  const wal = (files.get(BACKED_UP_LOG) ?? assert.fail('the backup has no log')).replaceAll('\0', '');
+  const rows = rowsOfLog(wal);
   if (rows !== '' || files.has('rows')) files.set('rows', rows);
   files.set('wal', wal);
-  for (const name of [segment, 'slot', 'wal-deleted']) files.delete(name);
+  for (const name of [BACKED_UP_LOG, 'slot', 'wal-deleted']) files.delete(name);
 }
 
 /** Returns the exit code. It fails if the log has a hole, or is of another history than the base. */

@@ -1,4 +1,5 @@
 import type { RestorePlan } from '../../../protocol/schemas/data/backups/restore.ts';
+import { BACKED_UP_LOG, rowsOfLog } from '../../framework/simulated-wal.ts';
 import type { Run } from '../run.ts';
 import { DATABASE, storeOf } from '../test-app.ts';
 
@@ -16,11 +17,17 @@ export const followedVolumes = (plan: RestorePlan | undefined) =>
 /** Reads the rows of each volume, as the backup has them and as they are now. */
 async function readVolumes(run: Run, stack: string, plan: RestorePlan | undefined) {
   const volumes: { readonly store: string; readonly saved: string; readonly before: string }[] = [];
-  for (const { store, stack: owner, name } of followedVolumes(plan)) {
-    const query = { stack, volume: owner === stack ? name : `${owner}/${name}`, path: ROWS_PATH };
-    const { file } = await run.admin().send('downloadBackupFile', { params: { backup: plan?.backup ?? '' }, query });
+  for (const { store, stack: owner, name, database } of followedVolumes(plan)) {
+    const download = async (path: string) => {
+      const query = { stack, volume: owner === stack ? name : `${owner}/${name}`, path };
+      const { file } = await run.admin().send('downloadBackupFile', { params: { backup: plan?.backup ?? '' }, query });
+      return file && Buffer.from(file).toString();
+    };
+    // An online backup has its newest rows only in its log.
+    const log = database && (await download(`/${BACKED_UP_LOG}`));
+    const saved = log ? rowsOfLog(log) : await download(ROWS_PATH);
     const before = (await run.ledger.read(store)) ?? '';
-    if (file !== undefined) volumes.push({ store, saved: Buffer.from(file).toString(), before });
+    if (saved !== undefined) volumes.push({ store, saved, before });
   }
   return volumes;
 }
