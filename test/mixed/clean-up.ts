@@ -19,7 +19,7 @@ const EMPTY_DEADLINE_MS = 240_000;
 const KEPT_KINDS = [
   ...recordKinds.flatMap(({ name, retention }) => (retention?.maxAgeMs === undefined ? [] : name)),
   ...`operations history deleted secrets secretversions certificates authorities usage hosts members tokens evictions subnets meshkeys
-    teams owners memberships quotas grants backupstates backupdeletions problems adoptionhosts
+    teams owners memberships quotas grants backupstates backupdeletions backupfiles problems adoptionhosts
     removedusers`.split(/\s+/),
 ];
 

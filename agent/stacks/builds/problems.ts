@@ -73,6 +73,9 @@ function stepsAfter(stack: string, deploy: DeployRecord): Pick<Finding, 'evidenc
   };
 }
 
+const kindOfFailed = (deploy: Deploy) =>
+  deployResultOf(deploy) === 'cancelled' ? 'deploy.cancelled' : 'deploy.failed';
+
 /** Finds the deploys of stacks that have failed, or wait for a member. */
 export function* findDeployProblems({ records, ageMs }: CheckedState): Generator<Finding> {
   for (const { value: record } of records.list(stackRecords.prefix())) {
@@ -98,7 +101,7 @@ export function* findDeployProblems({ records, ageMs }: CheckedState): Generator
         operationId !== undefined && (current?.isIncomplete || operationId === current?.retained.at(-1));
       const isRemoved = current?.isRemoved === true && current.operationId > id;
       yield {
-        kind: deployResultOf(deploy) === 'cancelled' ? 'deploy.cancelled' : 'deploy.failed',
+        kind: kindOfFailed(deploy),
         ...common,
         message: describeFailed(stack, deploy),
         outcome: isRollingBack ? undefined : outcomeOf(deploy, deploys, current),

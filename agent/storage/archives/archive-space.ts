@@ -57,7 +57,7 @@ function indexArchives(records: CatalogView, clock: Clock) {
 type MeasuredHost = BudgetHost & Pick<StoreUsage, 'backupBytes'>;
 type Archives = ReadonlyMap<Digest, KeptArchive>;
 
-export interface RoomQuery extends Payer {
+interface RoomQuery extends Payer {
   /** The hosts that write the backup, each with the disk space that it needs besides, such as for a temporary copy. */
   readonly writers: ReadonlyMap<HostId, number>;
 }

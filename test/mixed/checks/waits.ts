@@ -14,7 +14,7 @@ const LATE_MS = 60_000;
 /** The requests that cancel the operation that they name, and with it those that it has started. */
 const CANCEL = 'cancelOperation';
 /** The requests that cancel an operation without naming it. */
-const indirectCancels = ['cancelDrain', 'actOnRollout', 'cancelBuild'];
+const indirectCancels = ['cancelDrain', 'actOnRollout', 'cancelBuild', 'stopRun'];
 
 /** Checks what operations say about their waits and their ends. */
 export class WaitWatch {

@@ -5,7 +5,7 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 
 /** Just under a week, and no multiple of a day. So a host that is off each night or weekend does not always miss the same blobs. */
-export const SCRUB_PERIOD_MS = 153 * 3_600_000;
+const SCRUB_PERIOD_MS = 153 * 3_600_000;
 
 const offsetMsOf = (digest: Digest): number =>
   Math.floor((Number.parseInt(digest.slice(-8), 16) / 2 ** 32) * SCRUB_PERIOD_MS);

@@ -91,9 +91,8 @@ export class ResticContainers {
 
   /** Yields restic's standard output, and then throws unless it has succeeded. */
   async *run(repository: Repository, run: ResticRun, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    const { address, served } = repository;
-    const problem = served ? undefined : problemOfRepository(repository);
-    if (problem !== undefined) throw new ShoalError('invalid-request', problem.message);
+    const { address } = repository;
+    requireValid(repository);
     const ended = new AbortController();
     const stop = AbortSignal.any([signal, ended.signal]);
     const timedOut = () =>
@@ -243,6 +242,11 @@ export class ResticContainers {
       // The folder stays, so the next agent tries again.
     }
   }
+}
+
+function requireValid(repository: Repository): void {
+  const problem = repository.served ? undefined : problemOfRepository(repository);
+  if (problem !== undefined) throw new ShoalError('invalid-request', problem.message);
 }
 
 /** Accepts one connection on a Unix socket, until the stack is disposed of. */
