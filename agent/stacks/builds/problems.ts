@@ -73,7 +73,7 @@ function stepsAfter(stack: string, deploy: DeployRecord): Pick<Finding, 'evidenc
   };
 }
 
-const kindOfFailed = (deploy: Deploy) =>
+const kindOfFailed = (deploy: DeployRecord) =>
   deployResultOf(deploy) === 'cancelled' ? 'deploy.cancelled' : 'deploy.failed';
 
 /** Finds the deploys of stacks that have failed, or wait for a member. */
