@@ -11,7 +11,7 @@ TOKEN = re.compile(
     r"""--.* | '[^']*' | ::
     | :(?P<variable>'\w+' | "\w+" | \w+)
     | (?P<end>\\(gset|gexec|g)\b.*)
-    | (?P<command>\\(ir|if|endif|echo)\b.*)""",
+    | (?P<command>\\(ir|if|else|endif|echo)\b.*)""",
     re.VERBOSE,
 )
 

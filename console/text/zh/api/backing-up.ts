@@ -4,7 +4,7 @@ export const backingUp: Record<keyof typeof english, string> = {
   'backing-up.title-mesh': '备份整个网格',
   'backing-up.copying': '正在 {host} 上复制 {names}',
   'backing-up.copying-stopped': '正在 {host} 上复制 {names}，应用会被停止',
-  'backing-up.not-online': '{database} 无法在线备份，因此需要暂停和临时副本。{reason}',
+  'backing-up.not-online': '{database} 无法热备份，因此需要暂停和临时副本。{reason}',
   'backing-up.missed-pause': '{names} 未能在整个堆栈的暂停期间复制，因此数据可能与其他卷不一致。{reason}',
   'backing-up.paused-for': '应用暂停了 {seconds} 秒',
   'backing-up.left-out-opted-out': '备份不包含已选择不备份的卷：{names}。',

@@ -16,7 +16,7 @@ export const wal = {
   'wal.base-not-ready': '该服务器不健康。',
   'wal.base-log-lost': '该服务器已删除备份所需的日志。',
   'wal.base-cut-short':
-    'PostgreSQL 的在线备份被中断。如果服务器没有重启，请检查其可用磁盘空间和 max_slot_wal_keep_size。{reason}',
+    'PostgreSQL 的热备份被中断。如果服务器没有重启，请检查其可用磁盘空间和 max_slot_wal_keep_size。{reason}',
   'wal.gap': '{database} 的日志归档在 {at} 之前有缺口，因为服务器删除了未及时归档的日志',
   'wal.event-trimmed': '为不超出默认备份的磁盘预算，{database} 的日志归档现从 {at} 开始',
   'wal.out-of-range':
