@@ -1,6 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { paths, tagsOf } from '../../../../agent/data/backups/places/restic/layout.ts';
 import { targetStateOf } from '../../../../agent/data/backups/targets/core/target-state.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { verbatim } from '../../../../protocol/messages/message.ts';
 import { webhookChannel } from '../../../framework/put-command.ts';
 import { begin, seeds } from '../../framework/agent-scenario.ts';
 import { atEveryStep } from '../../framework/every-step.ts';
@@ -167,10 +169,11 @@ it.for(['backup', 'check'] as const)('lists a dead target as one problem, until 
 it('backs up the other volumes when one fails, and follows the settings of each', () =>
   withTarget(async (site) => {
     const { mesh, second } = site;
-    second.volumeFiles.freeBytes = 0;
-    expect(await site.run()).toMatch(/shop\/two.*No space/);
+    const clone = vi.spyOn(second.volumeFiles, 'clone');
+    clone.mockRejectedValue(new ShoalError('not-ready', verbatim('the helper broke')));
+    expect(await site.run()).toMatch(/shop\/two.*the helper broke/);
     expect((await site.manifests())[0]?.stacks[0]?.volumes).toMatchObject([{ name: 'one', isSeparate: true }]);
-    second.volumeFiles.freeBytes = 100;
+    clone.mockRestore();
     const upload = second.restic.backUp.bind(second.restic);
     vi.spyOn(second.restic, 'backUp').mockImplementationOnce((target, request, signal) => {
       request.onProgress?.(2 ** 40);
