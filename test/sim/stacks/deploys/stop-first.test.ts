@@ -136,7 +136,7 @@ describe('a deploy that has stopped the old replica', () => {
         mesh.host(Number(hostName.slice(1))).engine.exit(engineId, 3);
       }
       await mesh.until('the rollback', () => operation()?.state === 'failed', 30_000);
-      expect(operation()?.problem?.detail).toMatch(/keeps exiting.*code 3/);
+      expect(operation()?.problem?.detail).toMatch(/code 3.*3 times in a row/);
     }),
   );
 });

@@ -1,3 +1,4 @@
+import { findMessage } from '../../../../../protocol/messages/find-message.ts';
 import { fromDetail, type Message, msg } from '../../../../../protocol/messages/message.ts';
 import type { PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 import type { ResolvedPolicy } from './policy.ts';
@@ -12,9 +13,21 @@ const RESTARTED_MS = 30_000;
  * It can miss that phase, which is very short if the container ran for a long time before it crashed. If the old containers stop
  * first, the app is down meanwhile, so one more restart counts in any phase.
  */
-export function isInCrashLoop({ phase, restarts, lastCrash }: PlacedContainer, { stopFirst }: ResolvedPolicy): boolean {
+export function isInCrashLoop(container: PlacedContainer, { stopFirst }: ResolvedPolicy): boolean {
+  const { phase, restarts, lastCrash } = container;
+  if (isAboutToFail(container)) return false;
   if (phase === 'backoff') return restarts >= CRASHES_MAX;
   return stopFirst !== undefined && lastCrash !== undefined && restarts > CRASHES_MAX;
+}
+
+/**
+ * Checks whether the host has given up on a container, and is reading its last output. The container shows as `backoff` meanwhile,
+ * and then as `failed` with that output. A rollout that gave up before then would store an error without the output.
+ */
+function isAboutToFail({ phase, reason }: PlacedContainer): boolean {
+  if (phase !== 'backoff' || reason?.codedDetail === undefined) return false;
+  const isBroken = reason.code === 'container-exited' || reason.code === 'container-unhealthy';
+  return isBroken && findMessage(fromDetail(reason), 'runtime.will-restart') === undefined;
 }
 
 /** Says that a container is in a crash loop, and why it last exited if that is known. */
