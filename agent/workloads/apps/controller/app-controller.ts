@@ -11,7 +11,7 @@ import type { WithExtensions } from '../../../foundation/lib/extensions.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
-import { isOfLaterChoice } from '../core/conflicts.ts';
+import { isOfLaterChoice, lacksVersionToMerge } from '../core/conflicts.ts';
 import { planRemoval } from '../core/deploy/plan.ts';
 import { withStops } from '../core/deploy/stops.ts';
 import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
@@ -61,6 +61,8 @@ export class AppController {
   #orphans: { readonly ownUid: string | undefined; readonly sinceMs: number } | undefined;
   /** The newest operation that has created a container but that the app's record lacks, and when that was first seen. */
   #awaited: { readonly id: string; readonly sinceMs: number } | undefined;
+  /** When a conflict was first seen whose merge lacks the record of a version. */
+  #lacksVersionSinceMs: number | undefined;
   /** One driver per cluster. */
   readonly #drivers = new Map<string, DeploymentDriver>();
 
@@ -91,6 +93,7 @@ export class AppController {
   async #reconcile(containers: readonly PlacedContainer[]): Promise<readonly Stuck[]> {
     const { catalog, operations } = this.#deps;
     const key = appRecords.key(this.#stack, this.#app);
+    if (this.#awaitsVersionToMerge()) return [];
     await operations.restoreLaterChoice(this.#stack, this.#app);
     await operations.endConflictLosers(this.#stack, this.#app);
     const app = catalog.get(key)?.value;
@@ -196,6 +199,19 @@ export class AppController {
     if (id === undefined) return false;
     if (this.#awaited?.id !== id) this.#awaited = { id, sinceMs: clock.monotonicMs() };
     const waitMs = this.#awaited.sinceMs + ORPHAN_GRACE_MS - clock.monotonicMs();
+    if (waitMs > 0) requeueAfter(waitMs);
+    return waitMs > 0;
+  }
+
+  /** Checks whether the merge of a conflict must wait. Without both versions it would drop a user's scale, and it is not repeated. */
+  #awaitsVersionToMerge(): boolean {
+    const { catalog, clock, requeueAfter } = this.#deps;
+    if (!lacksVersionToMerge(catalogViewOf(catalog), this.#stack, this.#app)) {
+      this.#lacksVersionSinceMs = undefined;
+      return false;
+    }
+    this.#lacksVersionSinceMs ??= clock.monotonicMs();
+    const waitMs = this.#lacksVersionSinceMs + ORPHAN_GRACE_MS - clock.monotonicMs();
     if (waitMs > 0) requeueAfter(waitMs);
     return waitMs > 0;
   }

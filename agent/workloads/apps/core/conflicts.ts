@@ -4,6 +4,7 @@
  *
  * - The later choice wins, with its deployments and its version numbers. `integrity` renumbers the versions of the other side.
  * - What a user changed on the other side after that choice is applied on top of it: settings, replica counts and autoscaling.
+ * - A replica count is applied only if both versions mount the same volumes, so the merge waits for their records.
  * - The result has the time of the later choice, so it is not merged again.
  */
 
@@ -56,6 +57,17 @@ export function isOfLaterChoice(
   return startMsOf(readAppOperation(view, operationId)?.stackOperationId ?? operationId) > chosenMsOf(app);
 }
 
+/**
+ * Checks whether the merge of a conflict has to compare a version whose record is missing. After a partition, the records of an app
+ * can arrive before those of its versions.
+ */
+export function lacksVersionToMerge(view: CatalogView, stack: string, name: string): boolean {
+  const kept = view.get(appRecords.key(stack, name));
+  const chosen = kept && laterChoiceThan(view, kept);
+  if (kept === undefined || chosen === undefined || !takesScaling(kept, chosen)) return false;
+  return [kept, chosen].some((app) => app.deployments.some(({ version }) => !readVersion(view, app, version)));
+}
+
 /** Returns the writes that give an app the versions that were chosen last, and that end the operations which no longer apply. */
 export function settleConflict(view: CatalogView, stack: string, name: string, nowMs: number): Write[] {
   const key = appRecords.key(stack, name);
@@ -76,17 +88,25 @@ export function settleConflict(view: CatalogView, stack: string, name: string, n
   return [{ key, value: merged }, ...endings, ...stranded.map((run) => ({ key: run.key, value: undefined }))];
 }
 
-function merge(view: CatalogView, kept: App, chosen: App): App {
-  const laterTimes = Object.entries(kept.changedMs ?? {}).filter(
+/** Lists the parts of the kept record that a user changed after the other side's changes, with their times. */
+const laterTimesOf = (kept: App, chosen: App) =>
+  Object.entries(kept.changedMs ?? {}).filter(
     ([part, atMs]) => atMs > Math.max(chosenMsOf(chosen), Reflect.get(chosen.changedMs ?? {}, part) ?? 0),
   );
-  const isLater = (part: string) => modeOf(kept) === modeOf(chosen) && laterTimes.some(([later]) => later === part);
+
+const isChangedLater = (kept: App, chosen: App, part: string): boolean =>
+  modeOf(kept) === modeOf(chosen) && laterTimesOf(kept, chosen).some(([later]) => later === part);
+
+/** Checks whether the replica counts come from the kept record. A deletion sets the count to 0, which no user has asked for. */
+const takesScaling = (kept: App, chosen: App): boolean =>
+  isChangedLater(kept, chosen, 'scaling') || chosen.state !== 'active';
+
+function merge(view: CatalogView, kept: App, chosen: App): App {
+  const isLater = (part: string) => isChangedLater(kept, chosen, part);
   const settings = Object.fromEntries(appSettings.filter(isLater).map((setting) => [setting, kept[setting]]));
   const deployments = chosen.deployments.map((deployment) => {
     const other = kept.deployments.find(({ cluster }) => cluster === deployment.cluster);
-    if (other === undefined) return deployment;
-    // A deletion sets the count to 0, which no user has asked for.
-    if (!isLater('scaling') && chosen.state === 'active') return deployment;
+    if (other === undefined || !takesScaling(kept, chosen)) return deployment;
     // The count was checked against the other version. More replicas must not write to a volume that only this one mounts.
     if (mountsOf(view, kept, other) === mountsOf(view, chosen, deployment)) return withScalingOf(other, deployment);
     return chosen.state === 'active' ? deployment : { ...deployment, replicas: Math.min(1, other.replicas) };
@@ -98,7 +118,7 @@ function merge(view: CatalogView, kept: App, chosen: App): App {
     deletedBy: undefined,
     latestVersion: Math.max(kept.latestVersion, chosen.latestVersion),
     deployments,
-    changedMs: { ...chosen.changedMs, ...Object.fromEntries(laterTimes) },
+    changedMs: { ...chosen.changedMs, ...Object.fromEntries(laterTimesOf(kept, chosen)) },
     updatedAt: kept.updatedAt,
   }) as App;
 }

@@ -173,6 +173,7 @@ describe('a partition', () => {
         await calm(mesh);
         const [, second] = mesh.host(1).platform.versions('team', 'web');
         expect([...hashes()], `seed ${seed}`).toEqual([second?.specHash]);
+        expect(replicasOn(mesh, 'web'), `seed ${seed}`).toHaveLength(3);
       });
     }
   });
