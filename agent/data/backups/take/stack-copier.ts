@@ -16,6 +16,7 @@ import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
 import type { VolumeRef } from '../../../storage/volumes/point-in-time.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { holderOf, replicatedSinceOf } from '../../databases/ha/core/replicas.ts';
+import { type Amounts, CopyProgress } from '../core/copy-progress.ts';
 import { leftOutOf } from '../core/coverage.ts';
 import { isAllOrNothing } from '../core/operations.ts';
 import { doesNotFit, pausesInVain } from '../core/pauses.ts';
@@ -72,7 +73,7 @@ export class StackCopier {
   readonly #run: BackupRun;
   /** When it began to wait for each host that is down, and for each operation that replaces data. */
   readonly #waitingSince = new Map<string, number>();
-  readonly #bytesByTask = new Map<string, { bytes: number; totalBytes: number }>();
+  readonly #progress = new CopyProgress();
   /** The hosts that were lost during their last task. */
   readonly #lostHostIds = new Set<HostId>();
 
@@ -314,26 +315,23 @@ export class StackCopier {
       needsCommand: command !== undefined,
     };
     const key = input.online?.witnessId ?? `${together.id} ${hostId}`;
-    const onProgress = ({ bytes = 0, totalBytes = 0 }) => {
-      const tasks = [...this.#bytesByTask.set(key, { bytes, totalBytes }).values()];
-      const total = sumOf(tasks, (each) => Math.max(each.bytes, each.totalBytes));
-      const hasTotal = tasks.some((each) => each.totalBytes > 0);
-      step.progress({ bytes: sumOf(tasks, (each) => each.bytes), ...(hasTotal && { totalBytes: total }) });
-    };
-    step.setFacts({ isCopyingStoppedApps: mode === 'stop' });
-    step.progress({
-      status: msg(mode === 'stop' ? 'backing-up.copying-stopped' : 'backing-up.copying', {
-        names: volumes.slice(0, 3).map(keyOfVolume),
-        host: deps.view.nameOf(hostId),
-      }),
+    const onProgress = (amounts: Partial<Amounts>) => step.progress(this.#progress.update(key, amounts));
+    const status = msg(mode === 'stop' ? 'backing-up.copying-stopped' : 'backing-up.copying', {
+      names: volumes.slice(0, 3).map(keyOfVolume),
+      host: deps.view.nameOf(hostId),
     });
+    step.setFacts({ isCopyingStoppedApps: mode === 'stop' });
+    step.progress({ status });
+    this.#progress.start(key, status);
     try {
       const result = await step.onHost(deps.dataHosts.performerOf(hostId), copyVolumesTask, input, { key, onProgress });
-      onProgress({ bytes: sumOf(result.volumes, ({ sizeBytes }) => sizeBytes) });
+      const storedBytes = sumOf(result.volumes, ({ sizeBytes }) => sizeBytes);
+      step.progress(this.#progress.end(key, storedBytes));
       return result;
     } catch (error) {
       step.signal.throwIfAborted();
       if (!(error instanceof ShoalError)) throw error;
+      step.progress(this.#progress.end(key, 0));
       if (error.code === 'host-unreachable') this.#lostHostIds.add(hostId);
       return error;
     }

@@ -45,6 +45,26 @@ it('shows how much a backup has to store', () =>
     expect(site.steward.platform.operation(id)?.steps.at(-1)).toMatchObject({ state: 'running', totalBytes: 2_000 });
   }));
 
+it('keeps the total while one host still stores its volume, and names that host', () =>
+  withShop(async (site) => {
+    site.write('x'.repeat(1_000));
+    for (const [slow, fast] of [
+      [site.first, site.second],
+      [site.second, site.first],
+    ] as const) {
+      slow.restic.transferMs = 30_000;
+      fast.restic.transferMs = 0;
+      const id = await site.start({ places: ['main'] });
+      await site.mesh.advance(10_000);
+      expect(site.steward.platform.operation(id)?.steps.at(-1)).toMatchObject({
+        detail: expect.stringContaining(`on ${slow.name}`),
+        bytes: 1_500,
+        totalBytes: 2_000,
+      });
+      await site.mesh.advance(60_000);
+    }
+  }));
+
 it('offers to adopt a PostgreSQL on a worker, and refuses no volume without writers', () =>
   onMesh({ hosts: 2, workers: [2], localImages: ['postgres:17'] }, async (mesh) => {
     const worker = mesh.host(2);
