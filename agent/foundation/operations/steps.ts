@@ -186,7 +186,10 @@ export abstract class StepRunner<Scope extends Attempt> {
       if (json && json.length > limits.recordBytes / 2) throw new Error(`the result of "${name}" is too large`);
       journal.change({ steps: withoutInnerSteps(this.record.steps, path) }, 'state');
       const result = json && options.isSecret ? cipher.encrypt(json, purpose) : json;
+      // Progress is sampled, so the last report of a transfer that has finished can be far below its total.
+      const { bytes = 0, totalBytes = 0 } = findStep(this.record.steps, ...path) ?? {};
       this.setState(path, summary?.isSkipped ? 'skipped' : 'done', {
+        ...(!summary?.isSkipped && bytes < totalBytes && { bytes: totalBytes }),
         claim: undefined,
         unneeded: undefined,
         timeoutMs: undefined,

@@ -156,6 +156,13 @@ describe('a step', () => {
     expect([engine.record.problem?.code, engine.leftovers]).toEqual(['timeout', 0]);
   });
 
+  it('shows a transfer that has finished as complete', async () => {
+    const copy = async (step: StepScope) => step.progress({ bytes: 1, totalBytes: 9 });
+    const engine = engineOf((op) => op.step('check a', copy));
+    await engine.start(100);
+    expect(engine.record.steps).toMatchObject([{ state: 'done', bytes: 9, totalBytes: 9 }]);
+  });
+
   it('says what it waits for, under the time limit of the wait', async () => {
     const wait = (step: StepScope) => step.wait(verbatim('the tide'), () => false, { timeoutMs: 5_000 });
     const engine = engineOf(async (op) => void (await op.step('check a', wait, { timeoutMs: 1_000 })));
