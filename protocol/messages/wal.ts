@@ -31,7 +31,7 @@ export const wal = {
     '{database} was upgraded or imported between the backup and that time. Restore it alone with "shoal restore {stack} --only {name} --at {at}".',
   'wal.replays': '{database} gets all commits up to {at} from its log archive.',
   'wal.later-commits':
-    'The log archive of {stack}/{name} reaches to {at}. This restore leaves out its commits since the backup.',
+    'The log archive of {stack}/{name} reaches at least to {at}. This restore leaves out its commits since the backup.',
   'wal.lost-commits':
     'This restore loses the commits of {stack}/{name} since the backup, although its log archive has them up to {at}. To keep them, run: shoal restore {stack} --only {name} --at latest',
   'wal.incomplete':

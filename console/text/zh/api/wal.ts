@@ -25,7 +25,7 @@ export const wal = {
   'wal.other-version':
     '{database} 在备份与该时间之间经过升级或导入。请用 "shoal restore {stack} --only {name} --at {at}" 单独恢复它。',
   'wal.replays': '{database} 将从日志归档得到截至 {at} 的所有提交。',
-  'wal.later-commits': '{stack}/{name} 的日志归档截至 {at}。此次恢复不包含备份之后的提交。',
+  'wal.later-commits': '{stack}/{name} 的日志归档至少截至 {at}。此次恢复不包含备份之后的提交。',
   'wal.lost-commits':
     '此次恢复会丢失 {stack}/{name} 在备份之后的提交，而其日志归档中保存着截至 {at} 的提交。如需保留，请运行：shoal restore {stack} --only {name} --at latest',
   'wal.incomplete': '{database} 的日志归档缺少一部分。请选择其他时间，或按 ID 恢复备份。',
