@@ -26,7 +26,7 @@ const rowsAfter = (commits: readonly Commit[]) =>
 const linesOf = (commits: readonly Commit[]) => commits.map((commit) => `${JSON.stringify(commit)}\n`).join('');
 
 /** Returns the function that answers the queries of one session. */
-function serverOn(files: Files, clock: Clock) {
+function serverOn(files: Files, clock: Clock, version: string) {
   let logged = '';
   let loggedLength = 0;
   let isInBase = false;
@@ -35,7 +35,7 @@ function serverOn(files: Files, clock: Clock) {
     if (sql.startsWith('\\set lsn')) return void files.set('slot', '');
     if (sql.includes(":'start'")) {
       isInBase = true;
-      files.set('PG_VERSION', '17');
+      if (!files.has('PG_VERSION')) files.set('PG_VERSION', version);
       return '0/0';
     }
     if (sql.includes(":'label'")) return 'START WAL LOCATION: 0/0 (file 000000010000000000000000)\n';
@@ -98,10 +98,12 @@ function walExec(engine: FakeEngine, clock: Clock, engineId: string, command: re
   const script = command[2];
   const container = () => engine.containers.find((each) => each.engineId === engineId);
   const files = filesOf(engine, engineId);
+  // From version 18 on, the official image keeps its data at another path.
+  const version = '/var/lib/postgresql' in (container()?.volumes ?? {}) ? '18' : '17';
   const [output, exit, answer] = [
     new PassThrough({ objectMode: true }),
     Promise.withResolvers<number>(),
-    serverOn(files, clock),
+    serverOn(files, clock, version),
   ];
   const end = (exitCode: number) => {
     exit.resolve(exitCode);

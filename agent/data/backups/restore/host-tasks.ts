@@ -22,7 +22,7 @@ import type { DataHost } from '../../../storage/volumes/data-host.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { sumOf } from '../core/places.ts';
 import { requireDiskSpace } from '../places/deps.ts';
-import { HOST_WAIT_MS, withoutWaitForStandIn } from './core/retries.ts';
+import { failsOverFrom, HOST_WAIT_MS, withoutWaitIfReplaceable } from './core/retries.ts';
 import type { RestoreDeps } from './deps.ts';
 
 const input = Type.Object({ hostId: HostIdSchema, known: CatalogRecords });
@@ -142,13 +142,11 @@ export function serveRestoreTasks(deps: RestoreDeps) {
       return { copyIds, known: recordsOfRestore(deps, restore) };
     });
     return async (step: StepScope, hostId: HostId): Promise<string[]> => {
-      const request = { hostId, known: recordsOfRestore(deps, read(step.record.id)) };
+      const restore = read(step.record.id);
+      const request = { hostId, known: recordsOfRestore(deps, restore) };
       const performer = dataHosts.performerOf(hostId);
-      const { copyIds, known } = await step.onHost(
-        performer,
-        withoutWaitForStandIn(task, performer !== hostId),
-        request,
-      );
+      const isReplaceable = performer !== hostId || failsOverFrom(records, hostId, restore.input.volumes);
+      const { copyIds, known } = await step.onHost(performer, withoutWaitIfReplaceable(task, isReplaceable), request);
       await steward.merge(known);
       return copyIds;
     };

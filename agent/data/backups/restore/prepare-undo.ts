@@ -21,7 +21,7 @@ import { dropWrites } from '../../../storage/archives/core/drop-writes.ts';
 import { fileListRecords } from '../../../storage/archives/records.ts';
 import type { FrozenVolume } from '../../../storage/volumes/point-in-time.ts';
 import { sumOf } from '../core/places.ts';
-import { HOST_WAIT_MS, isLostConnection, withoutWaitForStandIn } from './core/retries.ts';
+import { failsOverFrom, HOST_WAIT_MS, isLostConnection, withoutWaitIfReplaceable } from './core/retries.ts';
 import type { RestoreDeps } from './deps.ts';
 
 const PrepareInput = Type.Object({
@@ -43,14 +43,14 @@ const prepareTask = defineHostTask('restores.prepare-undo', {
 
 /** Prepares the backup of those of the copies that are on one host. @throws ShoalError disk-full, quota-exceeded, host-unreachable */
 export async function prepareOn(
-  { dataHosts }: RestoreDeps,
+  { dataHosts, records }: RestoreDeps,
   step: StepScope,
   hostId: HostId,
   copies: readonly CopyFacts[],
 ): Promise<void> {
   const volumes = copies.filter((copy) => copy.hostId === hostId).map(({ stack, volume }) => ({ stack, name: volume }));
   const performer = dataHosts.performerOf(hostId);
-  const task = withoutWaitForStandIn(prepareTask, performer !== hostId);
+  const task = withoutWaitIfReplaceable(prepareTask, performer !== hostId || failsOverFrom(records, hostId, copies));
   const { failed } = await step.onHost(performer, task, { stack: step.record.stack ?? '', hostId, volumes });
   if (failed !== undefined) step.note(msg('restores.not-prepared', failed));
 }

@@ -5,9 +5,10 @@ import { isAsleep } from '../../../../protocol/stacks/sleep.ts';
 import { endedOf } from '../../../../protocol/workloads/ended-replicas.ts';
 import { isStoppedByUser } from '../../../../protocol/workloads/stopped-replicas.ts';
 import { isGone, isReachable } from '../../../foundation/hosts/core/placed-container.ts';
+import { OUTAGE_MS } from '../../../foundation/operations/core/steps.ts';
 import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
-import { USUAL_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { failureOf, USUAL_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { powerOperationType } from '../core/power.ts';
@@ -19,6 +20,7 @@ import { START_MS } from '../stop-stack.ts';
  *
  * - A stop keeps the containers and the number of replicas. Unlike a stack in the bin, the stack can still be changed.
  * - A restart ends at the first failure, because the next app may be the last member of a cluster that is up.
+ * - A host that cannot be reached gets the same time to return as in a deploy.
  * - A start or a stop goes on after a failure, and fails at its end.
  */
 
@@ -35,13 +37,28 @@ const HOST_DOWN = { start: 'stopped-stacks.start-host-down', stop: 'stopped-stac
 const replicasOf = ({ view }: StacksDeps, { stack, app }: AppName) =>
   view.containersOf(stack, app).filter((container) => !isGone(container) && container.phase !== 'completed');
 
-/** Sends a start or a stop to each container that needs it. @throws ShoalError conflict, after the others, if a host is down */
+/**
+ * Sends a start or a stop to each container that needs it, also to one whose host returns or that is replaced meanwhile.
+ *
+ * @throws ShoalError conflict, after the others, if a host stays down
+ */
 async function power(deps: StacksDeps, step: StepScope, name: AppName, action: 'start' | 'stop'): Promise<void> {
-  const pending = () => replicasOf(deps, name).filter((each) => isStoppedByUser(each) === (action === 'start'));
-  for (const { id } of pending().filter(isReachable))
-    await step.send({ kind: 'container.power', ...name, containerId: id, action }, { key: id });
-  const hosts = [...new Set(pending().flatMap((each) => (isReachable(each) ? [] : deps.view.nameOf(each.hostId))))];
-  if (hosts.length > 0) throw new ShoalError('conflict', msg(HOST_DOWN[action], { ...name, hosts }));
+  const sent = new Set<string>();
+  const pending = () =>
+    replicasOf(deps, name).filter((each) => !sent.has(each.id) && isStoppedByUser(each) === (action === 'start'));
+  const hosts = () => [...new Set(pending().map(({ hostId }) => deps.view.nameOf(hostId)))];
+  async function hasSentAll(): Promise<boolean> {
+    for (const { id } of pending().filter(isReachable)) {
+      await step.send({ kind: 'container.power', ...name, containerId: id, action }, { key: id });
+      sent.add(id);
+    }
+    return pending().length === 0;
+  }
+  const what = () => msg('operations.waiting-for-host', { host: hosts().join(', ') });
+  const failure = await failureOf(step.wait(what, hasSentAll, { timeoutMs: OUTAGE_MS }));
+  if (failure?.code === 'timeout')
+    throw new ShoalError('conflict', msg(HOST_DOWN[action], { ...name, hosts: hosts() }));
+  if (failure) throw failure;
 }
 
 async function stopApp(deps: StacksDeps, step: StepScope, name: AppName): Promise<void> {

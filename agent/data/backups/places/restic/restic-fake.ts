@@ -167,7 +167,10 @@ export class FakeRestic implements Restic {
     signal: AbortSignal,
   ): AsyncIterable<Uint8Array> {
     const { content, path: root } = await this.#load(repository, snapshotId, signal);
-    if (content instanceof Uint8Array && root === path) return yield content;
+    if (content instanceof Uint8Array && root === path) {
+      if (repository.served === undefined) await this.#wait(this.transferMs, signal);
+      return yield content;
+    }
     const files = new Map<string, string>();
     for (const [name, text] of content instanceof Uint8Array ? [] : content) {
       const rest = pathWithin(path, posix.join(root, name));

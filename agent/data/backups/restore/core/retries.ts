@@ -2,11 +2,20 @@
  * Until a restore stops its apps, waiting harms nobody. So its transfers outlast short outages, and keep what they have finished.
  *
  * - A member that is down gets time for a reboot. Its task goes on if it was only cut off.
- * - A member that works for a worker gets no such time, because another one can take its place.
+ * - A host that can be replaced gets no such time. That is a member that works for a worker, and a host whose volume would
+ *   fail over automatically: the failover waits for the restore, and visitors wait for the failover.
  * - A transfer that has lost its source, its worker or Docker is tried again.
  */
 import { type ErrorCode, outageOf } from '../../../../../protocol/errors.ts';
+import type { HostId } from '../../../../../protocol/ids.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { backoffMs } from '../../../../foundation/lib/core/backoff.ts';
+import { standbySetsOf } from '../../../../storage/standbys/core/sets.ts';
+
+interface VolumeRef {
+  readonly stack: string;
+  readonly volume: string;
+}
 
 export const HOST_WAIT_MS = 3 * 60_000;
 /** The delays between these attempts add up to 91 s. */
@@ -23,8 +32,18 @@ export const retryDelayMs = (code: ErrorCode, attempt: number, isMemberLost: boo
     ? backoffMs(attempt, RETRY_MS.first, RETRY_MS.max)
     : undefined;
 
-/** Returns a host task with the usual wait for a lost host, if another member can do its work. */
-export function withoutWaitForStandIn<Task extends { readonly hostLostMs?: number }>(task: Task, hasStandIn: boolean) {
+/** Checks whether one of these volumes fails over automatically if the host is lost. */
+export const failsOverFrom = (view: CatalogView, hostId: HostId, volumes: readonly VolumeRef[]): boolean =>
+  volumes.some(({ stack, volume }) => {
+    const set = standbySetsOf(view, stack).get(volume);
+    return set?.isAutomatic === true && set.hostId === hostId;
+  });
+
+/** Returns a host task with the usual wait for a lost host, if that host can be replaced. */
+export function withoutWaitIfReplaceable<Task extends { readonly hostLostMs?: number }>(
+  task: Task,
+  isReplaceable: boolean,
+) {
   const { hostLostMs: _, ...usual } = task;
-  return hasStandIn ? usual : task;
+  return isReplaceable ? usual : task;
 }
