@@ -31,7 +31,6 @@ export class MeshState {
   readonly #run: Run;
   readonly #outages: Outage[] = [];
   #faults = 0;
-  #faultEndedMs = 0;
   #healthyFromMs = 0;
   #writes = 0;
   #writeEndedMs = 0;
@@ -45,6 +44,8 @@ export class MeshState {
   epoch = 0;
   /** The most that the clock of a host was wrong. */
   clockErrorMs = 0;
+  /** When the latest fault was undone. */
+  faultEndedMs = 0;
 
   constructor(run: Run) {
     this.#run = run;
@@ -104,7 +105,7 @@ export class MeshState {
     this.#outages.push({ fromMs: this.#run.world.nowMs(), untilMs: Number.POSITIVE_INFINITY, isSplit, agentOf });
     return () => {
       this.#faults -= 1;
-      this.#faultEndedMs = this.#run.world.nowMs();
+      this.faultEndedMs = this.#run.world.nowMs();
     };
   }
 
@@ -158,7 +159,7 @@ export class MeshState {
       const { isolated = false } = (await admin.get('getMesh')) ?? {};
       if (hosts.length > 0 && unwell === undefined && !isolated) continue;
       const kind = isolated ? 'isolated' : (unwell?.status ?? 'no response');
-      if (this.#faults === 0 && world.nowMs() > this.#faultEndedMs + HEAL_DEADLINE_MS)
+      if (this.#faults === 0 && world.nowMs() > this.faultEndedMs + HEAL_DEADLINE_MS)
         journal.fail('mesh heals', kind, `${member} sees ${JSON.stringify(unwell)}`);
       return;
     }

@@ -36,8 +36,8 @@ export class WaitWatch {
     const { world, journal, mesh } = this.#run;
     const nowMs = world.nowMs();
     const shown = steps.map(({ name, state, phase, bytes }) => [name, state, phase, bytes]);
-    // A new steward begins the current step again.
-    const text = JSON.stringify([done, steward, shown]);
+    // A new steward begins the current step again, and so does one that returns after a fault.
+    const text = JSON.stringify([done, steward, mesh.faultEndedMs, shown]);
     const before = this.#progress.get(id);
     const atMs = before?.text === text ? before.atMs : nowMs;
     this.#progress.set(id, { text, atMs });

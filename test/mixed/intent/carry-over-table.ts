@@ -133,7 +133,6 @@ export const carryOver: Readonly<Record<string, Partial<Record<Copy, Cell>>>> = 
   volumedeletions: OF_WORK,
   walarchives: OF_WORK,
   walpieces: OF_WORK,
-  backupfiles: OF_WORK,
   schedulestates: OF_WORK,
   restorechunks: OF_WORK,
   drills: OF_WORK,
