@@ -143,9 +143,11 @@ export class Ledger {
   /** Finds the request that has given up a row since it was last seen. A restore gives up only what came after its copy. */
   #discardOf(name: string, { atMs, wasHealthy }: Row, seenAtMs: number): Permit | undefined {
     const { permits, mesh } = this.#run;
-    return permits
-      .find('discard', name, Math.max(atMs, seenAtMs))
-      .find(({ keepsUntilMs }) => !wasHealthy || atMs >= keepsUntilMs - mesh.clockErrorMs);
+    const givesUp = ({ keepsUntilMs }: Permit) => !wasHealthy || atMs >= keepsUntilMs - mesh.clockErrorMs;
+    // An earlier restore may have removed the row before that copy was taken, and an undo may have brought it back unseen.
+    const wasGone = ({ keepsUntilMs }: Permit) =>
+      permits.find('discard', name, atMs, keepsUntilMs - LATE_SWITCH_MS).some(givesUp);
+    return permits.find('discard', name, Math.max(atMs, seenAtMs)).find((each) => givesUp(each) || wasGone(each));
   }
 
   /** Lists the reported failovers of a volume, each with the time of the data that it went back to. */

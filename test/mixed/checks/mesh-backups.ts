@@ -1,4 +1,5 @@
 import type { Backup } from '../../../protocol/schemas/data/backups/backup.ts';
+import { BACKED_UP_LOG, rowsOfLog } from '../../framework/simulated-wal.ts';
 import { codesOf, kindOf } from '../client.ts';
 import type { Run } from '../run.ts';
 import { DATABASE, stacks, storeOf } from '../test-app.ts';
@@ -37,7 +38,10 @@ async function readBackup(run: Run, backup: Backup & { readonly stack: string },
     journal.count('volume of a backup in the mesh read');
     if (state !== 'complete' || cause === 'upload' || (database?.name !== DATABASE && storeOf(name) !== name)) continue;
     const store = `${owner}/${storeOf(name)}`;
-    const rows = Buffer.from(file ?? []).toString();
+    // An online backup has its newest rows only in its log.
+    const ofLog = { params: { backup: id }, query: { ...query, path: `/${BACKED_UP_LOG}` } };
+    const log = database && (await admin.send('downloadBackupFile', ofLog)).file;
+    const rows = log ? rowsOfLog(Buffer.from(log).toString()) : Buffer.from(file ?? []).toString();
     const missing = await ledger.missingFromCopy(store, Date.parse(takenAt), listedAtMs, rows);
     if (missing.length > 0)
       journal.fail(INVARIANT, 'rows are missing', `${id} of ${store} lacks ${missing[0]} to ${missing.at(-1)}`);
