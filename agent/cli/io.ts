@@ -60,6 +60,8 @@ export interface Io {
   onResize?(callback: () => void): () => void;
   /** Calls back on Ctrl-C until the returned function is called. */
   onInterrupt(callback: () => void): () => void;
+  /** Returns the text of /proc/meminfo, or an empty string on a system without it. */
+  readMeminfo?(): Promise<string>;
 }
 
 export const tooLong = (what: string, maxBytes: number): CliError =>

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { exitCodes } from '../../protocol/errors.ts';
 import { type Io, outputStream } from './io.ts';
 
@@ -20,6 +21,7 @@ const io: Io = {
     return process.stdin;
   },
   onInterrupt,
+  readMeminfo: () => readFile('/proc/meminfo', 'utf8').catch(() => ''),
   onResize: (callback) => {
     process.stdout.on('resize', callback);
     return () => process.stdout.removeListener('resize', callback);

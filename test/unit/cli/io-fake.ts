@@ -13,6 +13,8 @@ interface Options {
   readonly env?: Readonly<Record<string, string>>;
   readonly input?: string;
   readonly isTty?: boolean;
+  /** The text of /proc/meminfo. By default the machine has no such file. */
+  readonly meminfo?: string;
   /** Called with everything written to standard output so far. */
   readonly onOutput?: (text: string, io: FakeIo) => void;
 }
@@ -42,6 +44,7 @@ export function fakeIo(options: Options = {}): FakeIo {
       callbacks.add(callback);
       return () => callbacks.delete(callback);
     },
+    readMeminfo: async () => options.meminfo ?? '',
     stdout: () => stdout,
     stderr: () => stderr,
     interrupt: () => {

@@ -15,9 +15,12 @@ import { readText, saveFile, systemReason } from '../../local-file.ts';
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { leftOutText } from '../../view/backups.ts';
+import { formatBytes } from '../../view/format.ts';
 import { toCliError } from '../foundation/agent.ts';
 
 const PASSPHRASE_MAX_BYTES = 4_096;
+/** age derives the file's key with scrypt, which takes 256 MiB at its default work factor. The rest is for the transfer. */
+const TRANSFER_MEMORY_BYTES = (256 + 32) * 1024 * 1024;
 export const passphraseFlag = [
   '--passphrase-file <file>',
   "Read the passphrase from a file, or '-' for standard input (default: ask)",
@@ -63,9 +66,24 @@ export async function readPassphrase(
   return ask(session, prompt, { isHidden: true });
 }
 
+/** Refuses a transfer that would exhaust this machine's memory. On a small host, the kernel would kill the apps before the CLI. */
+async function checkMemory({ io }: Session): Promise<void> {
+  const meminfo = (await io.readMeminfo?.()) ?? '';
+  if (!meminfo.includes('MemAvailable:')) return;
+  const free = [...meminfo.matchAll(/^(?:MemAvailable|SwapFree): +(\d+) kB$/gm)];
+  const freeBytes = free.reduce((sum, [, kiB]) => sum + Number(kiB) * 1024, 0);
+  if (freeBytes >= TRANSFER_MEMORY_BYTES) return;
+  throw new CliError(
+    exitCodes.failed,
+    `the encryption of a backup file needs ${formatBytes(TRANSFER_MEMORY_BYTES)} of memory, but this machine has only ${formatBytes(freeBytes)} free`,
+    { next: 'run the command on your own computer, or use the console' },
+  );
+}
+
 async function downloadBackup(session: Session, flags: DownloadFlags, args: readonly string[]): Promise<void> {
   const [backup] = positionals(args);
   const { output: file, stack, allImages } = flags;
+  await checkMemory(session);
   const passphrase = await readPassphrase(session, flags);
   if (passphrase.length < PASSPHRASE_LENGTH_MIN)
     throw usageError(`the passphrase must have at least ${PASSPHRASE_LENGTH_MIN} characters`);
@@ -109,6 +127,7 @@ async function uploadBackup(
 ) {
   const [file, name] = positionals(args);
   const stack = parseName(name, 'stack');
+  await checkMemory(session);
   const passphrase = await readPassphrase(session, flags);
   // The client would report an error of the request body as a broken connection.
   let failure: unknown;

@@ -139,6 +139,20 @@ it('reports a wrong passphrase of an upload as such', async () => {
   expect(stderr).toContain('passphrase is wrong');
 });
 
+it.each(['download', 'upload'])('refuses to %s where the key would take the memory of the apps', async (verb) => {
+  const { path } = await hostWith(await encrypt(archive));
+  const api = await FakeApi.start();
+  onTestFinished(() => api.stop());
+  await writeFile(`${path}.key`, PASSPHRASE);
+  const names = verb === 'download' ? [id, '-o', path] : [path, 'shop'];
+  const stderrWith = async (swapKiB: number) => {
+    const meminfo = `MemTotal:  480000 kB\nMemAvailable:  204800 kB\nSwapFree:  ${swapKiB} kB\n`;
+    return (await shoal(api.url, ['backup', verb, ...names, '--passphrase-file', `${path}.key`], { meminfo })).stderr;
+  };
+  expect(await stderrWith(0)).toMatch(/needs 288.* of memory.*only 200.*on your own computer/s);
+  expect(await stderrWith(1_000_000)).not.toContain('of memory');
+});
+
 it('warns that the old mesh can delete an off-site backup during its restore', async () => {
   const { path, dataDir } = await hostWith(Buffer.from(PASSPHRASE));
   const env = { DOCKER_HOST: `unix://${dataDir}.sock`, SHOAL_DOCKER_SOCKET: `${dataDir}.sock` };
