@@ -131,6 +131,8 @@ export const volumes = {
     'The tunnel of {host} reaches no other host. Check it with `shoal doctor`, or choose another host.',
   'volumes.host-cordoned': '{host} is cordoned. Uncordon it, or choose another host.',
   'volumes.unfit': '{app} cannot run on {host}: {reason}',
+  'volumes.change-constraint':
+    'If its constraints allow only a lost host, change them with `shoal deploy {app} --from latest --replicas 0 --constraint RULE`. Then try again, and scale the app up.',
   'volumes.timed-out': 'it timed out after {duration} ({what})',
   'volumes.start-refused': 'Docker refused to start the container; see the events of the app',
   'volumes.not-started': 'The volume stays where it was, because its app did not start on {host}: {reason}',

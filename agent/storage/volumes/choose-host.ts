@@ -16,6 +16,12 @@ import { type ChosenHosts, currentCostsOf } from './related-hosts.ts';
 /** How long a user's request waits for the bid of a slow host. */
 const REQUEST_BID_WAIT_MS = 5_000;
 
+/** Returns whether one of these volumes is on a host that is not up. */
+function isAnyLost({ records, stateOf }: VolumesContext, stack: string, names: readonly string[]): boolean {
+  const holders = names.flatMap((name) => currentCopy(records, stack, name)?.hostId ?? []);
+  return holders.some((hostId) => stateOf(hostId) !== 'up');
+}
+
 /** Returns why the replicas that mount these volumes could not run on a host. Each app is checked with a dry run of its auction. */
 async function whyUnfit(
   context: VolumesContext,
@@ -41,6 +47,7 @@ async function whyUnfit(
     const request = { app, deployment, version, selector, replicas, volumeHost: hostId, allOrNothing: true };
     const leaving = own.map((c) => ({ hostId: c.hostId, containerId: c.id }));
     let reason: Message | undefined;
+    let isConstrained = false;
     const hasResponded = async () => {
       const { missing, refusals } = await auctioneer.dryRun(request, signal, leaving);
       if (missing.length === 0) {
@@ -48,6 +55,7 @@ async function whyUnfit(
         return true;
       }
       const refusal = refusals.find((each) => each.hostId === hostId);
+      isConstrained = refusal?.rule === 'constraint';
       reason = refusal ? fromDetail(refusal) : msg('operations.silent-hosts', { hosts: [host] });
       return refusal?.rule !== 'no-answer' && refusal?.rule !== 'engine-unreachable';
     };
@@ -55,9 +63,12 @@ async function whyUnfit(
     if (reason === undefined) continue;
     const unfit = msg('volumes.unfit', { app: `${stack}/${app.name}`, host, reason });
     // No list shows that app, so the message says where it is.
-    return isInBin(records, stack)
-      ? msg('common.lines', { lines: [unfit, msg('stopped-stacks.in-bin', { stack })] })
-      : unfit;
+    if (isInBin(records, stack))
+      return msg('common.lines', { lines: [unfit, msg('stopped-stacks.in-bin', { stack })] });
+    // An ordinary deploy cannot change the constraint, because its replicas would need the lost volume.
+    if (isConstrained && isAnyLost(context, stack, names))
+      return msg('common.lines', { lines: [unfit, msg('volumes.change-constraint', { app: `${stack}/${app.name}` })] });
+    return unfit;
   }
   return undefined;
 }

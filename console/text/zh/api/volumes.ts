@@ -109,6 +109,8 @@ export const volumes = {
   'volumes.host-cut-off': '{host} 的隧道无法连通任何其他主机。请运行 `shoal doctor` 检查，或选择其他主机。',
   'volumes.host-cordoned': '{host} 已被封锁。请解除封锁或选择其他主机。',
   'volumes.unfit': '{app} 无法在 {host} 上运行：{reason}',
+  'volumes.change-constraint':
+    '如果它的约束只允许已丢失的主机，请用 `shoal deploy {app} --from latest --replicas 0 --constraint RULE` 修改约束。然后重试，并扩容该应用。',
   'volumes.timed-out': '{duration} 后超时（{what}）',
   'volumes.start-refused': 'Docker 拒绝启动容器；请查看应用的事件',
   'volumes.not-started': '应用未能在 {host} 上启动，卷保留在原主机：{reason}',

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import {
   begin,
@@ -95,6 +96,26 @@ describe('a volume', () => {
         await deployed(mesh, other.number, { kind: 'volume.reset', ...onData, toHostId: other.id });
         await settledAt(mesh, 'db', 1, [other], 5_000);
       }),
+  );
+
+  it(
+    'says how to free an app whose constraint names the lost host',
+    scenario(async (mesh) => {
+      const [other, lost] = [mesh.host(1), mesh.host(2)];
+      const pinnedTo = ({ name }: MemoryHost, replicas: number) =>
+        deployOf('db', replicas, { volumes: [data], constraints: [{ label: 'host', op: '==', values: [name] }] });
+      const { signal } = new AbortController();
+      const chooseHost = () => mesh.settle(other.platform.volumes.chooseHost('team', 'data', other.name, signal));
+      await deployed(mesh, 1, pinnedTo(lost, 1));
+      powerOff(mesh, lost);
+      lost.dataplane.isDown = true;
+      await mesh.advance(60_000);
+      await expect(chooseHost()).rejects.toThrow('shoal deploy team/db --from latest --replicas 0');
+      await deployed(mesh, 1, pinnedTo(other, 0));
+      await deployed(mesh, 1, { kind: 'volume.reset', ...onData, toHostId: await chooseHost() });
+      await deployed(mesh, 1, scaleOf('db', 1));
+      await settledAt(mesh, 'db', 1, [other], 5_000);
+    }),
   );
 
   it(
