@@ -46,6 +46,7 @@ export class RealHost {
   readonly ip: string;
   /** A direct client for the host's Docker engine, bypassing the agent. */
   readonly docker: Docker;
+  readonly dockerSocket: string;
   readonly #script: Script;
   readonly #tokenFile: string;
   readonly #folder = mkdtempSync(join(tmpdir(), 'shoal-test-'));
@@ -55,7 +56,8 @@ export class RealHost {
   private constructor(name: string, ip: string, env: ReadonlyMap<string, string>, script: Script) {
     this.name = name;
     this.ip = ip;
-    this.docker = new Docker({ socketPath: (env.get('DOCKER_HOST') ?? '').replace('unix://', '') });
+    this.dockerSocket = (env.get('DOCKER_HOST') ?? '').replace('unix://', '');
+    this.docker = new Docker({ socketPath: this.dockerSocket });
     this.#tokenFile = env.get('SHOAL_TOKEN_FILE') ?? '';
     this.#script = script;
   }

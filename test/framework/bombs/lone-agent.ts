@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Agent, fetch } from 'undici';
 import { expect } from 'vitest';
 import { bundleAgent, ROOT } from '../../../scripts/package.d/bundle.ts';
+import { RealCluster } from '../real-cluster.ts';
 import { waitFor } from '../wait.ts';
 
 const MEMORY_MIB_MAX = 400;
@@ -17,8 +18,9 @@ const PROBE_TIMEOUT_MS = 10_000;
 
 export type LoneAgent = Awaited<ReturnType<typeof startLoneAgent>>;
 
-/** Bundles the agent, and runs it as its service does, but without Docker. */
+/** Bundles the agent, and runs it as its service does. It needs the Docker engine of a real host, because restic stores the uploads. */
 export async function startLoneAgent() {
+  const cluster = await RealCluster.up({ purpose: 'bomb', hosts: 1, agents: false });
   const ip = `127.43.${process.pid % 250}.1`;
   const api = `http://${ip}:17420`;
   // Below the checkout, the bundle finds the packages that it does not contain.
@@ -43,7 +45,7 @@ export async function startLoneAgent() {
     // An upload can name any image, and no test may reach its registry.
     HTTPS_PROXY: 'http://127.0.0.1:1',
     SHOAL_NETWORK: 'off',
-    SHOAL_DOCKER_SOCKET: join(root, 'no-engine.sock'),
+    SHOAL_DOCKER_SOCKET: cluster.host(1).dockerSocket,
     SHOAL_SECRETS_DIR: join(root, 'secrets'),
   };
   const shoal = (...args: string[]) =>
@@ -98,6 +100,7 @@ export async function startLoneAgent() {
 
     async stop() {
       child.kill('SIGKILL');
+      await cluster.down();
       await rm(root, { recursive: true, force: true, maxRetries: 5 });
     },
   };

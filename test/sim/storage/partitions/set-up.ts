@@ -89,6 +89,7 @@ export async function setUp(run: Run, users: readonly User[], ledger: Ledger): P
   if (sideThatNeeds('backup')) {
     // Both sides can reach a target, but the copies of a backup in the mesh may all be on one side.
     await user.require('putBackupTarget', { params: { name: 'main' }, body: world.backupTarget });
+    await world.sleep(SPREAD_MS);
     await user.require('createBackup', { body: { stack: STACK, places: ['main'] } });
   }
   if (sideThatNeeds('scheduled backups')) await takeScheduledBackups(user);
