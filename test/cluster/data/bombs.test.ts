@@ -90,6 +90,9 @@ it.for(Object.entries(manifestBombs))('a manifest with %s', async ([, { file, re
 });
 
 describe('random input', () => {
+  /** restic takes seconds for each upload that is accepted. */
+  const RUNS = 12;
+
   /** Uploads a backup, reads its files and deletes it. Every failure must be a refusal. */
   async function tryBackup(query: string, file: Buffer): Promise<void> {
     const uploaded = await agent.request('POST', `/v1/stacks/fuzz/backups?${query}`, file);
@@ -106,11 +109,11 @@ describe('random input', () => {
 
   it('as the backup of a volume', FUZZ_TIMEOUT, (context) => {
     const property = fc.asyncProperty(tarArchives, (archive) => tryBackup('volume=data', gzipSync(archive)));
-    return survive(context, () => fc.assert(property, fuzzRuns(100)));
+    return survive(context, () => fc.assert(property, fuzzRuns(RUNS)));
   });
 
   it('as the backup of a stack', FUZZ_TIMEOUT, (context) => {
     const property = fc.asyncProperty(downloads, (file) => tryBackup('acceptNeeds=true', file));
-    return survive(context, () => fc.assert(property, fuzzRuns(100)));
+    return survive(context, () => fc.assert(property, fuzzRuns(RUNS)));
   });
 });

@@ -35,7 +35,7 @@ export async function measureFreshHost(cluster: RealCluster) {
   const identity = ['--data-dir', cluster.dataDirOf(fresh), '--name', fresh.name, '--advertise', fresh.ip];
   await fresh.exec('shoal', 'agent', 'restore', 'from', address, ...identity, ...access);
   await writeFile(join(cluster.diskOf(fresh), 'member'), '');
-  await cluster.script('start', fresh.name, 'agent');
+  for (const unit of ['wireguard', 'network', 'ingress', 'agent'] as const) await fresh.start(unit);
   const rows = await waitFor(
     'the database',
     () => inServer(fresh, 'psql -Atc "SELECT count(*) FROM pgbench_accounts"'),
