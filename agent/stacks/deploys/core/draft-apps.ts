@@ -11,6 +11,7 @@ import {
   type Relations,
   relationsOf,
 } from '../../../storage/volumes/core/related-apps.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
 import type { PinnedApp, PinnedDocument } from './change-set.ts';
 import type { Draft } from './draft.ts';
 import type { Orphans } from './draft-orphans.ts';
@@ -102,7 +103,12 @@ function chooseHosts(
   relations: Relations,
 ): Hosts {
   const leaving = [...blocking, ...apps.flatMap(({ app, change }) => (change === 'unchanged' ? [] : app.name))];
-  const isLeaving = (container: Container) => container.stack === stack && leaving.includes(container.app);
+  // A restore removes the containers of these apps before it deploys anything.
+  const isReplaced = (container: Container) =>
+    companions.some(({ app }) => app.uid === container.appUid) ||
+    readApp(draft.before, container.stack, container.app)?.deployments.length === 0;
+  const isLeaving = (container: Container) =>
+    (container.stack === stack && leaving.includes(container.app)) || isReplaced(container);
   const seeded = (document.volumes ?? []).flatMap(({ name, seed, source }) => (seed || source ? name : []));
   const tryPlacing = (preferred?: Relations) => {
     const trial = draft.fork();

@@ -32,6 +32,20 @@ it('replaces the data of a stack and its database, or none of it, and restores i
     expect(site.rows()).toEqual(['a', 'a']);
   }));
 
+it('counts the memory of the apps that a restore replaces as free', () =>
+  withBackups({ hosts: 1 }, async (site, shop) => {
+    const half = { memoryBytes: 2 ** 32, memoryReservationBytes: 2 ** 32 };
+    await shop.succeeds({ ...deployOf('large', 1, half), stack: 'shop' });
+    const backup = await site.backUp();
+    site.write('b');
+    expect(await site.restore()).toBeUndefined();
+    expect(site.rows()).toEqual(['a', 'a']);
+    // The restore removes this service, and brings the other app back.
+    await shop.succeeds({ kind: 'app.delete', stack: 'shop', app: 'large' });
+    await shop.stack.up({ ...services, other: 'mem_reservation: 4g' });
+    expect(await site.restore({ backup })).toBeUndefined();
+  }));
+
 it('does not choose a backup from after a volume was emptied', () =>
   withBackups({ hosts: 2 }, async (site, { mesh }) => {
     const backup = await site.backUp();
