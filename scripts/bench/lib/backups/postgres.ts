@@ -62,10 +62,11 @@ export async function measurePostgres(cluster: RealCluster) {
   );
   await using plain = await plainRepository(host);
   const base = `docker exec ${server?.Id} sh -c '${SESSION}; pg_basebackup -D - -Ft -X none -c fast'`;
+  // As for a user who has just loaded data, the log of that load is still being archived.
+  const first = await underLoad(host, () => measureBackup(host, 'big'));
   const plainBackup = await underLoad(host, () =>
     measure(host, 'bash', '-o', 'pipefail', '-c', `${base} | ${plain.restic} backup --stdin`),
   );
-  const first = await underLoad(host, () => measureBackup(host, 'big'));
   const second = await underLoad(host, () => measureBackup(host, 'big'));
   const unpack = `mkdir ${plain.out}; ${plain.restic} dump latest /stdin | tar -x -C ${plain.out} && sync -f ${plain.out}`;
   const plainRestore = await measure(host, 'sh', '-c', unpack);
@@ -73,7 +74,7 @@ export async function measurePostgres(cluster: RealCluster) {
   const restore = await measure(host, 'shoal', 'restore', 'big', '--no-undo', '--yes', '--confirm', 'big');
   return {
     'pg_basebackup into restic': plainBackup,
-    'first backup': compared(first, plainBackup),
+    'first backup': first,
     'second backup': compared(second, plainBackup),
     restore: compared(restore, plainRestore),
   };
