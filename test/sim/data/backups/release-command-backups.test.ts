@@ -73,7 +73,7 @@ it('goes on while a linked database is busy', () =>
     await putTarget(mesh, mesh.host(1));
     await shop.succeeds({ kind: 'backup.create', stack: 'team', places: ['main'] });
     const restore = await mesh.settle(shop.platform().restores.command('team', { allowShared: true }, context));
-    mesh.host(1).restic.transferMs = HOUR_MS;
+    mesh.host(1).restic.readMs = HOUR_MS;
     const restoreId = await shop.begin(restore);
     const { warnings } = await mesh.finished(
       1,

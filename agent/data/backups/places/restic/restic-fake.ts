@@ -61,6 +61,8 @@ export class FakeRestic implements Restic {
   isCutOff = false;
   /** How long a backup, restore, prune or check takes. */
   transferMs = 200;
+  /** How long it takes to read a snapshot that is one file, such as the online backup of a database. */
+  readMs = 0;
   /** How long a backup or restore takes with a repository in the mesh. A backup with a parent takes the share of its changed files. */
   servedMs = 0;
   /** The files of this host's paths. */
@@ -168,7 +170,7 @@ export class FakeRestic implements Restic {
   ): AsyncIterable<Uint8Array> {
     const { content, path: root } = await this.#load(repository, snapshotId, signal);
     if (content instanceof Uint8Array && root === path) {
-      if (repository.served === undefined) await this.#wait(this.transferMs, signal);
+      if (this.readMs > 0) await this.#wait(this.readMs, signal);
       return yield content;
     }
     const files = new Map<string, string>();
