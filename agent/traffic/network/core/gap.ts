@@ -13,7 +13,10 @@ import { isStoppedByUser } from '../../../../protocol/workloads/stopped-replicas
 import { isReachable, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import { inRole, type NetworkApp } from './network-state.ts';
 
-type Container = Pick<PlacedContainer, 'id' | 'phase' | 'wanted' | 'suspendedAt' | 'reason' | 'hostStatus'>;
+type Container = Pick<
+  PlacedContainer,
+  'id' | 'phase' | 'wanted' | 'suspendedAt' | 'reason' | 'lastCrash' | 'hostStatus'
+>;
 
 export interface GapFacts {
   readonly app: Pick<App, 'state' | 'deployments' | 'sleep'>;
@@ -27,7 +30,9 @@ const STARTING_REASONS = ['health-pending', 'port-closed'];
 
 const endpointsOf = (app: NetworkApp | undefined) => inRole(app)?.endpoints ?? [];
 
-const isFailing = ({ phase, reason }: Container): boolean =>
+/** The pause after a crash can be so short that no host record shows it. */
+const isFailing = ({ phase, reason, lastCrash }: Container, sinceMs: number): boolean =>
+  (lastCrash !== undefined && Date.parse(lastCrash.at) >= sinceMs) ||
   ['backoff', 'completed', 'paused'].includes(phase) ||
   (reason !== undefined && !STARTING_REASONS.includes(reason.code));
 
@@ -63,7 +68,8 @@ export function gapStartOf(
   );
   const containers = facts.containers.filter(({ phase }) => phase !== 'failed');
   const onTheirWay = containers.filter(
-    (each) => isReachable(each) && !isStoppedByUser(each) && (isReplacing || !isFailing(each)),
+    (each) =>
+      isReachable(each) && !isStoppedByUser(each) && (isReplacing || !isFailing(each, before?.gapSinceMs ?? nowMs)),
   );
   if (before?.gapSinceMs === undefined)
     return onTheirWay.some((each) => former.includes(each.id) && (isReplacing || isStoppedOnPurpose(each)))
