@@ -80,7 +80,7 @@ export const limits = {
   hostPatchBytes: 128 * KiB,
   /** Rejected records that are kept for users to inspect. The oldest are dropped first. */
   quarantine: 256,
-  /** How long tombstones are kept, and how many. A member that was offline for longer must join again. */
+  /** How long tombstones are kept, and how many. For a member that was away for longer, see `missed-deletions.ts`. */
   tombstoneMs: 30 * 24 * 3_600_000,
   tombstones: 75_000,
   /** How long events are kept, and how many. */

@@ -25,6 +25,7 @@ export interface Services {
   readonly registry: RegistryBackend;
   readonly ssh: SshBackend;
   readonly catalog: Catalog;
+  readonly credentials: AllServices['credentials'];
   readonly calls: CatalogServices['calls'];
   readonly commands: CatalogServices['commands'];
   readonly view: MeshView;
@@ -120,6 +121,7 @@ export function assemble(adapters: Adapters, through?: string): Services {
     registry: services.images?.registry,
     ssh: services.ssh,
     catalog: services.catalog,
+    credentials: services.credentials,
     calls: services.calls,
     commands: services.commands,
     view: services.view,

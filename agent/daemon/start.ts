@@ -259,10 +259,10 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
 async function ensureRootToken(
   dataDir: string,
   { hostId, name }: { readonly hostId: HostId; readonly name: string },
-  { platform, catalog }: Services,
+  { credentials, catalog }: Services,
 ): Promise<void> {
   const stored = await readIfPresent(dataFiles.adminToken(dataDir));
-  if (stored !== undefined && (await platform.authenticate(stored.toString().trim())) !== undefined) return;
+  if (stored !== undefined && credentials.lookUp(stored.toString().trim()) !== undefined) return;
   const fields = {
     hostId,
     createdAt: new Date(systemClock.nowMs()).toISOString(),

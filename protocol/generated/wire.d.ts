@@ -1973,8 +1973,11 @@ export namespace shoal {
             /** Message swarmBye. */
             swarmBye?: (shoal.gossip.SwarmBye.$Properties|null);
 
+            /** Message catalogVector. */
+            catalogVector?: (shoal.gossip.CatalogVector.$Properties|null);
+
             /** Message body. */
-            body?: ("ping"|"ack"|"pingReq"|"pingReqAck"|"delta"|"ihave"|"graft"|"prune"|"summary"|"livenessList"|"hostVersions"|"hostRecords"|"catalogBuckets"|"catalogKeys"|"catalogWant"|"catalogRecords"|"swarmHello"|"swarmHave"|"swarmOffer"|"swarmDecline"|"swarmBye");
+            body?: ("ping"|"ack"|"pingReq"|"pingReqAck"|"delta"|"ihave"|"graft"|"prune"|"summary"|"livenessList"|"hostVersions"|"hostRecords"|"catalogBuckets"|"catalogKeys"|"catalogWant"|"catalogRecords"|"swarmHello"|"swarmHave"|"swarmOffer"|"swarmDecline"|"swarmBye"|"catalogVector");
 
             /**
              * Encodes the specified Message message. Does not implicitly {@link shoal.gossip.Message.verify|verify} messages.
@@ -2063,8 +2066,11 @@ export namespace shoal {
                 /** Message swarmBye */
                 swarmBye?: (shoal.gossip.SwarmBye.$Properties|null);
 
+                /** Message catalogVector */
+                catalogVector?: (shoal.gossip.CatalogVector.$Properties|null);
+
                 /** Message body */
-                body?: ("ping"|"ack"|"pingReq"|"pingReqAck"|"delta"|"ihave"|"graft"|"prune"|"summary"|"livenessList"|"hostVersions"|"hostRecords"|"catalogBuckets"|"catalogKeys"|"catalogWant"|"catalogRecords"|"swarmHello"|"swarmHave"|"swarmOffer"|"swarmDecline"|"swarmBye");
+                body?: ("ping"|"ack"|"pingReq"|"pingReqAck"|"delta"|"ihave"|"graft"|"prune"|"summary"|"livenessList"|"hostVersions"|"hostRecords"|"catalogBuckets"|"catalogKeys"|"catalogWant"|"catalogRecords"|"swarmHello"|"swarmHave"|"swarmOffer"|"swarmDecline"|"swarmBye"|"catalogVector");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -2093,9 +2099,10 @@ export namespace shoal {
               swarmOffer?: shoal.gossip.SwarmOffer.$Shape|null;
               swarmDecline?: shoal.gossip.SwarmDecline.$Shape|null;
               swarmBye?: shoal.gossip.SwarmBye.$Shape|null;
+              catalogVector?: shoal.gossip.CatalogVector.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "ping"; ping: shoal.gossip.Ping.$Shape; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "ack"; ping?: null; ack: shoal.gossip.Ack.$Shape; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "pingReq"; ping?: null; ack?: null; pingReq: shoal.gossip.PingReq.$Shape; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "pingReqAck"; ping?: null; ack?: null; pingReq?: null; pingReqAck: shoal.gossip.PingReqAck.$Shape; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "delta"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta: shoal.gossip.DeltaMessage.$Shape; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "ihave"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave: shoal.gossip.Ids.$Shape; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "graft"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft: shoal.gossip.Ids.$Shape; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "prune"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune: shoal.gossip.Prune.$Shape; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "summary"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary: shoal.gossip.Summary.$Shape; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "livenessList"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList: shoal.gossip.LivenessList.$Shape; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "hostVersions"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions: shoal.gossip.HostVersions.$Shape; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "hostRecords"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords: shoal.gossip.HostRecords.$Shape; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "catalogBuckets"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets: shoal.gossip.CatalogBuckets.$Shape; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "catalogKeys"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys: shoal.gossip.CatalogKeys.$Shape; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "catalogWant"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant: shoal.gossip.CatalogWant.$Shape; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "catalogRecords"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords: shoal.gossip.CatalogRecords.$Shape; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "swarmHello"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello: shoal.gossip.SwarmHello.$Shape; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "swarmHave"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave: shoal.gossip.SwarmHave.$Shape; swarmOffer?: null; swarmDecline?: null; swarmBye?: null }|{ body?: "swarmOffer"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer: shoal.gossip.SwarmOffer.$Shape; swarmDecline?: null; swarmBye?: null }|{ body?: "swarmDecline"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline: shoal.gossip.SwarmDecline.$Shape; swarmBye?: null }|{ body?: "swarmBye"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye: shoal.gossip.SwarmBye.$Shape })
+              ({ body?: undefined; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "ping"; ping: shoal.gossip.Ping.$Shape; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "ack"; ping?: null; ack: shoal.gossip.Ack.$Shape; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "pingReq"; ping?: null; ack?: null; pingReq: shoal.gossip.PingReq.$Shape; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "pingReqAck"; ping?: null; ack?: null; pingReq?: null; pingReqAck: shoal.gossip.PingReqAck.$Shape; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "delta"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta: shoal.gossip.DeltaMessage.$Shape; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "ihave"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave: shoal.gossip.Ids.$Shape; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "graft"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft: shoal.gossip.Ids.$Shape; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "prune"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune: shoal.gossip.Prune.$Shape; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "summary"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary: shoal.gossip.Summary.$Shape; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "livenessList"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList: shoal.gossip.LivenessList.$Shape; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "hostVersions"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions: shoal.gossip.HostVersions.$Shape; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "hostRecords"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords: shoal.gossip.HostRecords.$Shape; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "catalogBuckets"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets: shoal.gossip.CatalogBuckets.$Shape; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "catalogKeys"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys: shoal.gossip.CatalogKeys.$Shape; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "catalogWant"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant: shoal.gossip.CatalogWant.$Shape; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "catalogRecords"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords: shoal.gossip.CatalogRecords.$Shape; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "swarmHello"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello: shoal.gossip.SwarmHello.$Shape; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "swarmHave"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave: shoal.gossip.SwarmHave.$Shape; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "swarmOffer"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer: shoal.gossip.SwarmOffer.$Shape; swarmDecline?: null; swarmBye?: null; catalogVector?: null }|{ body?: "swarmDecline"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline: shoal.gossip.SwarmDecline.$Shape; swarmBye?: null; catalogVector?: null }|{ body?: "swarmBye"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye: shoal.gossip.SwarmBye.$Shape; catalogVector?: null }|{ body?: "catalogVector"; ping?: null; ack?: null; pingReq?: null; pingReqAck?: null; delta?: null; ihave?: null; graft?: null; prune?: null; summary?: null; livenessList?: null; hostVersions?: null; hostRecords?: null; catalogBuckets?: null; catalogKeys?: null; catalogWant?: null; catalogRecords?: null; swarmHello?: null; swarmHave?: null; swarmOffer?: null; swarmDecline?: null; swarmBye?: null; catalogVector: shoal.gossip.CatalogVector.$Shape })
             );
         }
 
@@ -2700,6 +2707,9 @@ export namespace shoal {
             /** CatalogRecord ancestors. */
             ancestors: string[];
 
+            /** CatalogRecord writtenAtMs. */
+            writtenAtMs?: (number|null);
+
             /**
              * Encodes the specified CatalogRecord message. Does not implicitly {@link shoal.gossip.CatalogRecord.verify|verify} messages.
              * @param message CatalogRecord message or plain object to encode
@@ -2741,6 +2751,9 @@ export namespace shoal {
 
                 /** CatalogRecord ancestors */
                 ancestors?: (string[]|null);
+
+                /** CatalogRecord writtenAtMs */
+                writtenAtMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -2889,6 +2902,12 @@ export namespace shoal {
             /** Summary isReply. */
             isReply: boolean;
 
+            /** Summary droppedMs. */
+            droppedMs: number;
+
+            /** Summary wantsVector. */
+            wantsVector: boolean;
+
             /**
              * Encodes the specified Summary message. Does not implicitly {@link shoal.gossip.Summary.verify|verify} messages.
              * @param message Summary message or plain object to encode
@@ -2924,6 +2943,12 @@ export namespace shoal {
 
                 /** Summary isReply */
                 isReply?: (boolean|null);
+
+                /** Summary droppedMs */
+                droppedMs?: (number|null);
+
+                /** Summary wantsVector */
+                wantsVector?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3549,6 +3574,138 @@ export namespace shoal {
 
             /** Shape of a CatalogRecords. */
             type $Shape = shoal.gossip.CatalogRecords.$Properties;
+        }
+
+        /**
+         * Properties of a SeenUntil.
+         * @deprecated Use shoal.gossip.SeenUntil.$Properties instead.
+         */
+        interface ISeenUntil extends shoal.gossip.SeenUntil.$Properties {
+        }
+
+        /** Represents a SeenUntil. */
+        class SeenUntil {
+
+            /**
+             * Constructs a new SeenUntil.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: shoal.gossip.SeenUntil.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SeenUntil hostId. */
+            hostId: string;
+
+            /** SeenUntil untilMs. */
+            untilMs: number;
+
+            /**
+             * Encodes the specified SeenUntil message. Does not implicitly {@link shoal.gossip.SeenUntil.verify|verify} messages.
+             * @param message SeenUntil message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: shoal.gossip.SeenUntil.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SeenUntil message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {shoal.gossip.SeenUntil & shoal.gossip.SeenUntil.$Shape} SeenUntil
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): shoal.gossip.SeenUntil & shoal.gossip.SeenUntil.$Shape;
+        }
+
+        namespace SeenUntil {
+
+            /** Properties of a SeenUntil. */
+            interface $Properties {
+
+                /** SeenUntil hostId */
+                hostId?: (string|null);
+
+                /** SeenUntil untilMs */
+                untilMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SeenUntil. */
+            type $Shape = shoal.gossip.SeenUntil.$Properties;
+        }
+
+        /**
+         * Properties of a CatalogVector.
+         * @deprecated Use shoal.gossip.CatalogVector.$Properties instead.
+         */
+        interface ICatalogVector extends shoal.gossip.CatalogVector.$Properties {
+        }
+
+        /** Represents a CatalogVector. */
+        class CatalogVector {
+
+            /**
+             * Constructs a new CatalogVector.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: shoal.gossip.CatalogVector.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CatalogVector catalog. */
+            catalog: string;
+
+            /** CatalogVector seen. */
+            seen: shoal.gossip.SeenUntil.$Properties[];
+
+            /** CatalogVector droppedMs. */
+            droppedMs: number;
+
+            /**
+             * Encodes the specified CatalogVector message. Does not implicitly {@link shoal.gossip.CatalogVector.verify|verify} messages.
+             * @param message CatalogVector message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: shoal.gossip.CatalogVector.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CatalogVector message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {shoal.gossip.CatalogVector & shoal.gossip.CatalogVector.$Shape} CatalogVector
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): shoal.gossip.CatalogVector & shoal.gossip.CatalogVector.$Shape;
+        }
+
+        namespace CatalogVector {
+
+            /** Properties of a CatalogVector. */
+            interface $Properties {
+
+                /** CatalogVector catalog */
+                catalog?: (string|null);
+
+                /** CatalogVector seen */
+                seen?: (shoal.gossip.SeenUntil.$Properties[]|null);
+
+                /** CatalogVector droppedMs */
+                droppedMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CatalogVector. */
+            type $Shape = shoal.gossip.CatalogVector.$Properties;
         }
 
         /**

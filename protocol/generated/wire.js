@@ -3178,11 +3178,12 @@ export const shoal = $root.shoal = (() => {
             Message.prototype.swarmOffer = null;
             Message.prototype.swarmDecline = null;
             Message.prototype.swarmBye = null;
+            Message.prototype.catalogVector = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(Message.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["ping", "ack", "pingReq", "pingReqAck", "delta", "ihave", "graft", "prune", "summary", "livenessList", "hostVersions", "hostRecords", "catalogBuckets", "catalogKeys", "catalogWant", "catalogRecords", "swarmHello", "swarmHave", "swarmOffer", "swarmDecline", "swarmBye"]),
+                get: $util.oneOfGetter($oneOfFields = ["ping", "ack", "pingReq", "pingReqAck", "delta", "ihave", "graft", "prune", "summary", "livenessList", "hostVersions", "hostRecords", "catalogBuckets", "catalogKeys", "catalogWant", "catalogRecords", "swarmHello", "swarmHave", "swarmOffer", "swarmDecline", "swarmBye", "catalogVector"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -3235,6 +3236,8 @@ export const shoal = $root.shoal = (() => {
                     $root.shoal.gossip.SwarmDecline.encode(message.swarmDecline, writer.uint32(162).fork(), _depth + 1).ldelim();
                 if (message.swarmBye != null && $Object.hasOwnProperty.call(message, "swarmBye"))
                     $root.shoal.gossip.SwarmBye.encode(message.swarmBye, writer.uint32(170).fork(), _depth + 1).ldelim();
+                if (message.catalogVector != null && $Object.hasOwnProperty.call(message, "catalogVector"))
+                    $root.shoal.gossip.CatalogVector.encode(message.catalogVector, writer.uint32(178).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3413,6 +3416,13 @@ export const shoal = $root.shoal = (() => {
                                 break;
                             message.swarmBye = $root.shoal.gossip.SwarmBye.decode(reader, reader.size(), $undefined, _depth + 1, message.swarmBye);
                             message.body = "swarmBye";
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            message.catalogVector = $root.shoal.gossip.CatalogVector.decode(reader, reader.size(), $undefined, _depth + 1, message.catalogVector);
+                            message.body = "catalogVector";
                             continue;
                         }
                     }
@@ -4321,6 +4331,15 @@ export const shoal = $root.shoal = (() => {
             CatalogRecord.prototype.deleted = false;
             CatalogRecord.prototype.value = "";
             CatalogRecord.prototype.ancestors = $util.emptyArray;
+            CatalogRecord.prototype.writtenAtMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(CatalogRecord.prototype, "_writtenAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["writtenAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             CatalogRecord.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -4342,6 +4361,8 @@ export const shoal = $root.shoal = (() => {
                 if (message.ancestors != null && message.ancestors.length)
                     for (let i = 0; i < message.ancestors.length; ++i)
                         writer.uint32(50).string(message.ancestors[i]);
+                if (message.writtenAtMs != null && $Object.hasOwnProperty.call(message, "writtenAtMs"))
+                    writer.uint32(56).uint64(message.writtenAtMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4426,6 +4447,13 @@ export const shoal = $root.shoal = (() => {
                             if (!(message.ancestors && message.ancestors.length))
                                 message.ancestors = [];
                             message.ancestors.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            message.writtenAtMs = reader.uint64();
+                            message._writtenAtMs = "writtenAtMs";
                             continue;
                         }
                     }
@@ -4610,6 +4638,8 @@ export const shoal = $root.shoal = (() => {
             Summary.prototype.hosts = "";
             Summary.prototype.catalog = "";
             Summary.prototype.isReply = false;
+            Summary.prototype.droppedMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Summary.prototype.wantsVector = false;
 
             Summary.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -4626,6 +4656,10 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(26).string(message.catalog);
                 if (message.isReply != null && $Object.hasOwnProperty.call(message, "isReply") && message.isReply !== false)
                     writer.uint32(32).bool(message.isReply);
+                if (message.droppedMs != null && $Object.hasOwnProperty.call(message, "droppedMs") && (typeof message.droppedMs === "object" ? message.droppedMs.low || message.droppedMs.high : message.droppedMs !== 0))
+                    writer.uint32(40).uint64(message.droppedMs);
+                if (message.wantsVector != null && $Object.hasOwnProperty.call(message, "wantsVector") && message.wantsVector !== false)
+                    writer.uint32(48).bool(message.wantsVector);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4693,6 +4727,24 @@ export const shoal = $root.shoal = (() => {
                                 message.isReply = value;
                             else
                                 delete message.isReply;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.droppedMs = value;
+                            else
+                                delete message.droppedMs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.wantsVector = value;
+                            else
+                                delete message.wantsVector;
                             continue;
                         }
                     }
@@ -5642,6 +5694,207 @@ export const shoal = $root.shoal = (() => {
             };
 
             return CatalogRecords;
+        })();
+
+        gossip.SeenUntil = (function() {
+
+            const SeenUntil = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SeenUntil.prototype.hostId = "";
+            SeenUntil.prototype.untilMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            SeenUntil.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.hostId != null && $Object.hasOwnProperty.call(message, "hostId") && message.hostId !== "")
+                    writer.uint32(10).string(message.hostId);
+                if (message.untilMs != null && $Object.hasOwnProperty.call(message, "untilMs") && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
+                    writer.uint32(16).uint64(message.untilMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SeenUntil.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.shoal.gossip.SeenUntil();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.hostId = value;
+                            else
+                                delete message.hostId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.untilMs = value;
+                            else
+                                delete message.untilMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SeenUntil;
+        })();
+
+        gossip.CatalogVector = (function() {
+
+            const CatalogVector = function (properties) {
+                this.seen = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            CatalogVector.prototype.catalog = "";
+            CatalogVector.prototype.seen = $util.emptyArray;
+            CatalogVector.prototype.droppedMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            CatalogVector.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.catalog != null && $Object.hasOwnProperty.call(message, "catalog") && message.catalog !== "")
+                    writer.uint32(10).string(message.catalog);
+                if (message.seen != null && message.seen.length)
+                    for (let i = 0; i < message.seen.length; ++i)
+                        $root.shoal.gossip.SeenUntil.encode(message.seen[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.droppedMs != null && $Object.hasOwnProperty.call(message, "droppedMs") && (typeof message.droppedMs === "object" ? message.droppedMs.low || message.droppedMs.high : message.droppedMs !== 0))
+                    writer.uint32(24).uint64(message.droppedMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            CatalogVector.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.shoal.gossip.CatalogVector();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.catalog = value;
+                            else
+                                delete message.catalog;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.seen && message.seen.length))
+                                message.seen = [];
+                            message.seen.push($root.shoal.gossip.SeenUntil.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.droppedMs = value;
+                            else
+                                delete message.droppedMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CatalogVector;
         })();
 
         gossip.SwarmHello = (function() {

@@ -54,6 +54,7 @@ export const problemKinds = {
   'host.lost': 'critical',
   'host.memory': 'warning',
   'host.network': 'critical',
+  'host.outdated': 'warning',
   'host.proxy': 'critical',
   'host.shut-down': 'warning',
   'image.bucket': 'warning',
@@ -85,6 +86,7 @@ export const problemKinds = {
   'volume.fenced': 'warning',
   'volume.split-brain': 'critical',
   'volume.unavailable': 'warning',
+  'volume.unlisted': 'warning',
 } as const satisfies Record<string, Severity>;
 
 export type ProblemKind = keyof typeof problemKinds;

@@ -10,6 +10,8 @@ export const problems = {
   'problems.host-network': 'The network of {host} has a problem',
   'problems.host-cut-off': 'The network of {host} has a problem, so it takes no new replicas',
   'problems.host-proxy': 'The proxy on {host} is down or out of date, so requests to that host may fail',
+  'problems.host-outdated':
+    'Host {host} has not reached another member for over {days} days, and serves its own catalog. It may still accept revoked tokens and run removed apps. Reconnect it, or remove the other hosts if they are gone for good',
   'problems.catalog-full':
     'The catalog is {percent}% full. At 100%, new images and versions are refused, so remove unused ones',
   'problems.mesh-paused':

@@ -101,6 +101,8 @@ export const volumes = {
   'volumes.history-unmeasured': 'on {host}',
   'volumes.history': 'on {host}, last written at {at}',
   'volumes.history-in-use': 'on {host}, last written at {at} or later',
+  'volumes.unlisted':
+    'Host {host} still has data of the volume "{volume}", whose record was deleted without it. Shoal keeps the Docker volume {dockerName}, but neither uses it nor backs it up. To use it, run `shoal volume create STACK/NAME --host {host} --adopt {dockerName}`. To delete it, run `docker volume rm {dockerName}` on {host}.',
   'volumes.second-history':
     'Volume "{volume}" has two histories. Its apps use the copy {current}. The old copy {id}, {other}, may have writes that they lack, because {cause}. Both are kept, but backups have only the copy in use. To use the old copy instead, run `shoal volume switch {volume} --to {id}`. To look at it, run `{look}`. To delete it, run `shoal volume rm {volume} --old-copy {id}`.',
   'volumes.server-does-not-fit':

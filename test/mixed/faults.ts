@@ -4,7 +4,13 @@ import type { Dice } from './dice.ts';
 import type { Operation } from './mesh-state.ts';
 import type { Run } from './run.ts';
 import { adminDoes } from './settle.ts';
-import type { Fault, HostFault } from './world.ts';
+import type { HostFault, Fault as WorldFault } from './world.ts';
+
+const DAY_MS = 86_400_000;
+const AWAKE_MS = 15_000;
+
+/** Time passes without a fault of any host. */
+type Fault = WorldFault | { readonly kind: 'nothing' };
 
 interface FaultChoice {
   readonly run: Run;
@@ -18,6 +24,8 @@ interface FaultKind {
   readonly hostsMin?: number;
   /** Replaces undoing the fault. */
   readonly end?: (run: Run, host: string) => Promise<void>;
+  /** True if 40 days pass before it ends. Only a theme has such a fault, and only in a simulated world. */
+  readonly isLong?: true;
   readonly choose: (choice: FaultChoice) => readonly Fault[];
 }
 
@@ -44,6 +52,8 @@ export const faults: Readonly<Record<string, FaultKind>> = {
     weight: 1,
     choose: ({ run }) => run.hosts.flatMap((host) => (run.faulty.has(host) ? [] : { kind: 'power-cut', host })),
   },
+  '40-days-pass': { weight: 0, isLong: true, choose: () => [{ kind: 'nothing' }] },
+  'off-for-40-days': { ...onHost('power-cut', 0), hostsMin: 2, isLong: true },
   'lose-host': {
     weight: 1,
     hostsMin: 3,
@@ -89,6 +99,7 @@ const SPLITS: readonly Fault['kind'][] = ['partition', 'one-way', 'freeze', 'los
 const KILLS: readonly Fault['kind'][] = ['power-cut', 'kill-agent'];
 
 function describe(fault: Fault): string {
+  if (fault.kind === 'nothing') return 'the mesh is left alone';
   if ('from' in fault) return `${fault.kind} ${fault.from} ${fault.kind === 'one-way' ? '-/->' : '|'} ${fault.to}`;
   const { kind, host } = fault;
   if ('percent' in fault) return `${kind} ${host} ${fault.percent} %`;
@@ -122,9 +133,7 @@ export async function injectFault(run: Run, name: string, dice: Dice, forMs?: nu
     if (chosen.some((fault) => KILLS.includes(fault.kind) && 'host' in fault && fault.host === host))
       run.journal.count(`steward dies in ${kind}`);
   const durationMs = forMs ?? 1_000 * dice.pick('seconds', [1, 3, 8, 15, 15, 40, 40, 70]);
-  await Promise.all(
-    chosen.map((fault) => endure(run, kind.end, fault, durationMs + dice.int(describe(fault), 0, 2_000))),
-  );
+  await Promise.all(chosen.map((fault) => endure(run, kind, fault, durationMs + dice.int(describe(fault), 0, 2_000))));
   return true;
 }
 
@@ -138,7 +147,7 @@ export async function killSteward(run: Run, dice: Dice, started: Operation): Pro
   const { name: host } = (await run.admin().list('listHosts')).find(({ id }) => id === operation.steward) ?? {};
   if (host === undefined || run.faulty.has(host)) return;
   run.journal.count(`steward dies in ${operation.kind}`);
-  await endure(run, undefined, { kind: 'kill-agent', host }, dice.pick('steward returns after', [500, 2_000, 8_000]));
+  await endure(run, {}, { kind: 'kill-agent', host }, dice.pick('steward returns after', [500, 2_000, 8_000]));
 }
 
 /** Lists the running operations with their stewards, newest first. */
@@ -151,7 +160,12 @@ async function runningWork(run: Run): Promise<{ readonly kind: string; readonly 
     .map(({ kind, steward }) => ({ kind, host: hosts.find(({ id }) => id === steward)?.name ?? '' }));
 }
 
-async function endure(run: Run, end: FaultKind['end'], fault: Fault, durationMs: number): Promise<void> {
+async function endure(
+  run: Run,
+  { end, isLong }: Pick<FaultKind, 'end' | 'isLong'>,
+  fault: Fault,
+  durationMs: number,
+): Promise<void> {
   const { world, mesh, journal, faulty, permits } = run;
   const agentOf = fault.kind === 'kill-agent' || fault.kind === 'stop-agent' ? fault.host : undefined;
   const ended = mesh.beginFault(SPLITS.includes(fault.kind), agentOf);
@@ -161,12 +175,27 @@ async function endure(run: Run, end: FaultKind['end'], fault: Fault, durationMs:
   if (end !== undefined) run.lost.add(host);
   if (fault.kind === 'power-cut' || fault.kind === 'kill-engine') permits.open('stop', `@${host}`, world.nowMs());
   journal.say(`fault: ${describe(fault)}`);
-  const undo = await world.inject(fault);
+  const undo = fault.kind === 'nothing' ? async () => {} : await world.inject(fault);
   await world.sleep(durationMs);
+  if (isLong) await passFortyDays(run);
   if (end === undefined) journal.say(`end of: ${describe(fault)}`);
   await (end?.(run, host) ?? undo());
   faulty.delete(host);
   ended();
+}
+
+/** Lets more time pass than tombstones are kept. The agents run for a while every 10 days. */
+async function passFortyDays(run: Run): Promise<void> {
+  const { world, journal } = run;
+  // An operation that slept for days would only miss its deadline.
+  const isIdle = async () => (await runningWork(run)).length === 0;
+  for (let step = 0; step < 4; step++) {
+    for (let waitedMs = 0; waitedMs < AWAKE_MS * 4 && !(await isIdle()); waitedMs += 1_000) await world.sleep(1_000);
+    await run.ledger.rememberFailovers();
+    journal.say('10 days pass');
+    await world.jump?.(10 * DAY_MS);
+    await world.sleep(AWAKE_MS);
+  }
 }
 
 /** Gives up a host and the data on it. */

@@ -144,7 +144,9 @@ class Schedule {
 export function scenarioOf(seed: number, limits: Limits): Scenario {
   const dice = new Dice(`scenario ${seed}`);
   const theme = seed % 2 === 0 ? themes[(seed / 2) % themes.length] : undefined;
-  const fits = theme?.features.every((feature) => limits.features.includes(feature));
+  const fits =
+    theme?.features.every((feature) => limits.features.includes(feature)) &&
+    (theme.faults ?? []).every(({ what }) => limits.faults.includes(what));
   return theme && fits ? scenarioWithTheme(seed, dice, theme) : freeScenario(seed, dice, limits);
 }
 
@@ -201,7 +203,7 @@ function freeScenario(seed: number, dice: Dice, limits: Limits): Scenario {
   const layout = layoutOf(seed, dice, limits, plot);
   const usable = actionsOf(layout, dice);
   const possible = Object.entries(faults).filter(
-    ([name, { hostsMin = 1 }]) => limits.faults.includes(name) && layout.hosts >= hostsMin,
+    ([name, { hostsMin = 1, isLong }]) => limits.faults.includes(name) && !isLong && layout.hosts >= hostsMin,
   );
   const weigh = (kinds: readonly [string, { readonly weight: number }][]): Weights =>
     new Map(kinds.map(([name, { weight }]) => [name, weight * 2 ** dice.int(`weight of ${name}`, -2, 2)]));

@@ -5,6 +5,7 @@ import { expectToPass, pool, QUICK_SEEDS, SEEDS } from './expect-to-pass.ts';
 import { storyOf } from './report.ts';
 import { scenarioOf, simulatedLimits } from './scenario.ts';
 import { SimulatorPool } from './simulated/simulator-pool.ts';
+import { themes } from './themes.ts';
 import { tours } from './tours.ts';
 
 describe.concurrent('the mixed simulation', () => {
@@ -31,6 +32,12 @@ describe.concurrent('the mixed simulation', () => {
       ],
     });
     expect(counts['daily backup restored and checked']).toBeGreaterThan(0);
+  });
+
+  it('passes a seed in which the mesh grows old, and a host is off for 40 days', async () => {
+    const seed = 2 * themes.findIndex(({ name }) => name === 'an old mesh');
+    const { counts } = await expectToPass(scenarioOf(seed, simulatedLimits));
+    expect(counts['fault off-for-40-days']).toBeGreaterThan(0);
   });
 
   it('repeats a seed byte for byte, in a new process and after other seeds', async () => {

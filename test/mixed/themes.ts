@@ -208,4 +208,21 @@ export const themes: readonly Theme[] = [
       move('set-previews', { enabled: true }),
     ],
   },
+  {
+    name: 'an old mesh',
+    features: ['compose', 'apps', 'routes', 'secrets', 'standbys', 'backups', 'databases', 'images'],
+    hosts: 3,
+    stacks: 2,
+    rounds: 8,
+    opening: [
+      move('deploy-compose', { ...WITH_DATA, standby: true }),
+      ...moves('deploy-app add-route set-secret create-database push-image'),
+    ],
+    changes: moves('deploy-compose deploy-app add-route set-standby move-volume back-up restore push-image scale'),
+    faults: moves('40-days-pass off-for-40-days off-for-40-days'),
+    reactions: [
+      ...moves('remove-app delete-route delete-secret delete-image delete-backup delete-database'),
+      move('remove-stack', { purge: true }),
+    ],
+  },
 ];

@@ -105,6 +105,8 @@ export interface World extends AsyncDisposable {
   nowMs(): number;
   /** Never resolves once the world is disposed of, which ends all users and checks. */
   sleep(ms: number): Promise<void>;
+  /** Lets time pass at once, as if all hosts were suspended. Only in a simulated world. */
+  jump?(ms: number): Promise<void>;
   /** Sends a request to a member's API. Returns undefined if there is no response. */
   send(host: string, request: HttpRequest): Promise<HttpResponse | undefined>;
   /** Writes a row through the ingress or the network of a host. Returns undefined if it is not acknowledged. */

@@ -1,7 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { MeshServices } from '../mesh/index.ts';
 import { hashOf, unverifiedIssueTimeMs } from './api-token.ts';
 import { sshKeyActor, sshKeyIdOf } from './core/ssh-key-actor.ts';
 import { accessTokenIdOf, idOfHash, tokenActor } from './core/token-actor.ts';
@@ -19,9 +22,10 @@ export type Holder = Pick<Actor, 'id' | 'revision'>;
 export interface CredentialsDeps {
   readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
   readonly clock: Clock;
+  readonly mesh: Pick<MeshServices['mesh'], 'mayLackDeletions'>;
 }
 
-/** Checks API tokens. */
+/** Checks API tokens and SSH keys. A member that has been away for long accepts none until it has caught up. */
 export class Credentials {
   readonly #deps: CredentialsDeps;
   /** The client address of each request that waits for its token. */
@@ -31,8 +35,20 @@ export class Credentials {
     this.#deps = deps;
   }
 
-  /** Returns the actor of a token. Only hashes are compared, so the timing reveals nothing about a secret. */
+  /** Returns the actor of a token. @throws ShoalError not-ready while this member may not know that it was revoked */
   authenticate(token: string): Actor | undefined {
+    if (this.#deps.mesh.mayLackDeletions()) throw new ShoalError('not-ready', msg('catalog.was-away'));
+    return this.lookUp(token);
+  }
+
+  /** Returns the actor of an SSH key. */
+  authenticateKey(id: string): Actor | undefined {
+    const { catalog, clock, mesh } = this.#deps;
+    return mesh.mayLackDeletions() ? undefined : sshKeyActor(catalogViewOf(catalog), id, clock.nowMs());
+  }
+
+  /** Returns what the catalog says about a token. Only hashes are compared, so the timing reveals nothing about a secret. */
+  lookUp(token: string): Actor | undefined {
     const { catalog, clock } = this.#deps;
     const offered = hashOf(token).toString('hex');
     const accessToken = catalog.get(accessTokenRecords.key(idOfHash(offered)))?.value;
@@ -41,14 +57,16 @@ export class Credentials {
       : undefined;
   }
 
-  /** Works like `authenticate`, but waits up to 3 s for a token that another member has just issued. */
+  /** Works like `authenticate`, but waits up to 3 s for a token that another member has just issued, or for this one to catch up. */
   async authenticateWhenKnown(token: string, address = ''): Promise<Actor | undefined> {
-    const { catalog, clock } = this.#deps;
+    const { catalog, clock, mesh } = this.#deps;
     const isNew = Math.abs(clock.nowMs() - unverifiedIssueTimeMs(token)) < NEW_TOKEN_MS;
-    if (!isNew || !this.#canWait(address)) return this.authenticate(token);
-    const key = accessTokenRecords.key(idOfHash(hashOf(token).toString('hex')));
+    const isUnknown = () =>
+      catalog.record(accessTokenRecords.key(idOfHash(hashOf(token).toString('hex')))) === undefined;
+    const mustWait = () => mesh.mayLackDeletions() || (isNew && isUnknown());
+    if (!mustWait() || !this.#canWait(address)) return this.authenticate(token);
     this.#waiting.push(address);
-    for (let waitedMs = 0; waitedMs < WAIT_MS && catalog.record(key) === undefined; waitedMs += WAIT_STEP_MS) {
+    for (let waitedMs = 0; waitedMs < WAIT_MS && mustWait(); waitedMs += WAIT_STEP_MS) {
       await new Promise<void>((resolve) => clock.after(WAIT_STEP_MS, resolve));
     }
     this.#waiting.splice(this.#waiting.indexOf(address), 1);

@@ -1,20 +1,19 @@
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
-import type { Clock } from '../lib/clock.ts';
 import type { WithExtensions } from '../lib/extensions.ts';
 import { AccessControl } from './access-control.ts';
 import type { AccessApi } from './api.ts';
-import { Credentials } from './credentials.ts';
+import { Credentials, type CredentialsDeps } from './credentials.ts';
 import { canAcquire } from './extension-points.ts';
 import { membershipRecords, ownerRecords, teamRecords } from './records.ts';
 
 export const accessModule = { records: [teamRecords, membershipRecords, ownerRecords] };
 
 /** Creates the service that checks API tokens. */
-export function createAccessModule(deps: CatalogServices & WithExtensions & { readonly clock: Clock }) {
-  const { catalog, clock, extensions } = deps;
+export function createAccessModule(deps: CatalogServices & WithExtensions & Omit<CredentialsDeps, 'catalog'>) {
+  const { catalog, extensions } = deps;
   const access = new AccessControl(catalogViewOf(catalog), (...request) => extensions.one(canAcquire)(...request));
-  const credentials = new Credentials({ catalog, clock });
+  const credentials = new Credentials(deps);
   const api: AccessApi = {
     access,
     authenticate: (token, address) => credentials.authenticateWhenKnown(token, address),

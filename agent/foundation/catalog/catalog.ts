@@ -1,3 +1,4 @@
+import type { HostId } from '../../../protocol/ids.ts';
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { KeyPrefix, RecordKey } from './core/record-kind.ts';
@@ -10,6 +11,12 @@ export interface Stored<T> {
   readonly value: T;
   /** The record's hybrid logical clock timestamp. The API serves it as `ETag` and compares it with `If-Match`. */
   readonly revision: string;
+}
+
+/** Shows that a host had a record at some time, in milliseconds since the Unix epoch. */
+export interface Trace {
+  readonly hostId: HostId;
+  readonly atMs: number;
 }
 
 /** This member's copy of the desired state. Reads are local and synchronous. Writes go through the record's steward. */
@@ -27,6 +34,11 @@ export interface Catalog {
   readonly stackNames: StackNames;
   /** Returns the raw record as it is replicated, which may be a tombstone. Read its key and value through `stackNames`. */
   record(key: string): CatalogRecord | undefined;
+  /**
+   * Checks whether a record was deleted, as opposed to not having arrived yet. A tombstone proves that. Once the tombstone is gone, a
+   * trace of the record does, such as a container that a host has created for an app.
+   */
+  isDeleted(key: string, trace: Trace): boolean;
   /** Validates writes and turns them into timestamped records. Nothing changes until they are committed. */
   draft(writes: readonly Write[]): readonly CatalogRecord[];
   /** Merges the records, syncs them to disk and gossips them. Resolves when they are on this member's disk. */

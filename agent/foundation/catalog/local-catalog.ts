@@ -11,9 +11,10 @@ import { type CatalogState, getRecord, observeFootprints } from '../mesh/core/re
 import { draft } from '../mesh/core/records/draft.ts';
 import { type Footprint, type FootprintChange, footprintChange } from '../mesh/core/records/footprint.ts';
 import { parseHistoryKey } from '../mesh/core/records/keys.ts';
+import { isDeletionForgotten } from '../mesh/core/records/missed-deletions.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
-import { type Catalog, catalogViewOf, type Stored } from './catalog.ts';
+import { type Catalog, catalogViewOf, type Stored, type Trace } from './catalog.ts';
 import { deletedKey } from './core/deleted-records.ts';
 import { affectsDeletedStacks, DELETED_STACK_PREFIX, withDeletedStacks } from './core/deleted-stacks.ts';
 import { type AnyRecordKind, historyOf, type KeyPrefix, type RecordKey } from './core/record-kind.ts';
@@ -112,6 +113,10 @@ export class LocalCatalog implements Catalog {
 
   record(key: string): CatalogRecord | undefined {
     return this.#recordAt(this.#stackNames.keyById(key));
+  }
+
+  isDeleted(key: string, { hostId, atMs }: Trace): boolean {
+    return this.record(key)?.deleted ?? isDeletionForgotten(this.#state.vector, hostId, atMs);
   }
 
   /** A record that the disk cannot deliver is an error. If it counted as absent, garbage collection would delete its blobs. */

@@ -12,6 +12,7 @@ export const CatalogRecordSchema = Type.Unsafe<CatalogRecord>(
     deleted: Type.Boolean(),
     value: Type.String({ maxLength: limits.recordBytes }),
     ancestors: Type.Array(Type.String({ maxLength: 128 }), { maxItems: ANCESTORS_MAX }),
+    writtenAtMs: Type.Optional(Type.Integer({ minimum: 0 })),
   }),
 );
 

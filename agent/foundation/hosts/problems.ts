@@ -1,5 +1,6 @@
 import { hasLeft, isDead, isDown } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { PlacedContainer } from './core/placed-container.ts';
@@ -12,6 +13,7 @@ export const MAINTENANCE_MS = 10 * 60_000;
 export const FAILURE_LISTED_MS = 24 * 3_600_000;
 /** A cordoned host may be off for longer, but is easy to forget. */
 const CORDONED_MS = 24 * 3_600_000;
+const TOMBSTONE_DAYS = limits.tombstoneMs / (24 * 3_600_000);
 const CATALOG_ALMOST_FULL = 0.8;
 
 type Status = Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'>;
@@ -52,7 +54,7 @@ const faultMessages = {
 export const describeDownHost = (view: MeshView, hostId: HostId): Message =>
   msg(faultMessages[view.faultOf(hostId) ?? 'silent'], { host: view.nameOf(hostId) });
 
-/** Finds the hosts that are down or cordoned, and a catalog that is almost full. `fullness` is from 0 to 1. */
+/** Finds the hosts that are down, cordoned or outdated, and a catalog that is almost full. `fullness` is from 0 to 1. */
 export function* findHostProblems({ view }: CheckedState, fullness: number): Generator<Finding> {
   for (const host of view.hosts()) {
     const { hostId, name } = host;
@@ -67,6 +69,12 @@ export function* findHostProblems({ view }: CheckedState, fullness: number): Gen
       };
     } else if (host.cordoned && (host.drainedAt ?? host.drainedBy) === undefined)
       yield { kind: 'host.cordoned', hostId, message: msg('problems.host-cordoned', { host: name }) };
+    if (fault === undefined && host.record?.isCatalogOutdated)
+      yield {
+        kind: 'host.outdated',
+        hostId,
+        message: msg('problems.host-outdated', { host: name, days: TOMBSTONE_DAYS }),
+      };
   }
   if (fullness >= CATALOG_ALMOST_FULL)
     yield { kind: 'mesh.catalog-full', message: msg('problems.catalog-full', { percent: Math.floor(fullness * 100) }) };

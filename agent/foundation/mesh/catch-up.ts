@@ -1,5 +1,6 @@
 import { isAlive, isDead } from '../../../protocol/foundation/host-status.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { LivenessChange, Member } from './core/membership/state.ts';
 import { timing } from './core/membership/timing.ts';
@@ -15,6 +16,8 @@ const ALONE_MS = 5_000;
 /** It also goes on this long after contact begins, unless a large difference is still being transferred. */
 const CATCH_UP_MS = 10_000;
 const TRANSFER_MAX_MS = 60_000;
+/** It waits this long in any case if it may have missed deletions whose tombstones are gone. */
+const OUTDATED_MS = 60_000;
 /** Messages that arrive this soon after contact begins prove nothing, because they may have been queued long ago. */
 const FRESH_MS = 500;
 const ASK_EVERY_MS = 400;
@@ -37,6 +40,8 @@ interface Gap {
   readonly contacts: Map<HostId, Contact>;
   readonly beganAtMs: number;
   deadlineMs: number;
+  /** True if this member may have missed deletions whose tombstones are gone. Only an equal catalog proves that it has none left. */
+  isOutdated: boolean;
 }
 
 interface CatchUpDeps {
@@ -61,6 +66,8 @@ export class CatchUp {
   #gap: Gap | undefined;
   #ended = Promise.withResolvers<void>();
   #hasEndedOnce = false;
+  /** Whether the last gap was outdated, and ended without a peer. */
+  #hasGivenUp = false;
   /** The members that are out of reach while this one has no majority. */
   #away: ReadonlySet<HostId> | undefined;
   #tickedAtMs = Number.POSITIVE_INFINITY;
@@ -84,8 +91,18 @@ export class CatchUp {
 
   isDone(): boolean {
     this.#noticeFreeze();
-    if (this.#gap !== undefined && this.#nowMs > this.#gap.deadlineMs) this.#end();
+    if (this.#gap !== undefined && this.#nowMs > this.#gap.deadlineMs) this.#end(this.#gap.isOutdated);
     return this.#gap === undefined || this.#deps.state.membership.members.size === 0;
+  }
+
+  /** Returns true while this member waits for deletions that it may have missed. */
+  mayLackDeletions(): boolean {
+    return !this.isDone() && this.#gap?.isOutdated === true;
+  }
+
+  /** Returns true while this member goes on with a catalog that it has not compared for longer than tombstones are kept. */
+  servesOutdatedCatalog(): boolean {
+    return this.#hasGivenUp && this.#isLongUncompared();
   }
 
   /** Returns false only while the agent starts. */
@@ -117,6 +134,8 @@ export class CatchUp {
     if (!isAlive(member.status)) this.#healedAtMs = this.#nowMs;
     const contact = this.#onContact(from, this.#isSilent(from));
     this.#heardAtMs.set(from, this.#nowMs);
+    if (message.type === 'summary' && message.droppedMs > this.#deps.state.catalog.vector.seenUntilMs(from))
+      this.#markOutdated();
     if (contact !== undefined && this.#nowMs >= contact.freshAtMs) this.#learn(contact, message);
   }
 
@@ -134,6 +153,20 @@ export class CatchUp {
 
   get #nowMs(): number {
     return this.#deps.clock.monotonicMs();
+  }
+
+  #isLongUncompared(): boolean {
+    const { state, catalogClock } = this.#deps;
+    const comparedAtMs = state.catalog.vector.seenUntilMs(state.self);
+    return comparedAtMs > 0 && catalogClock.nowMs() - comparedAtMs > limits.tombstoneMs;
+  }
+
+  #markOutdated(): void {
+    const gap = this.#gap;
+    if (gap === undefined || gap.isOutdated) return;
+    gap.isOutdated = true;
+    gap.deadlineMs = Math.max(gap.deadlineMs, this.#nowMs + OUTDATED_MS);
+    for (const contact of gap.contacts.values()) delete contact.keys;
   }
 
   #isSilent(peer: HostId): boolean {
@@ -169,7 +202,7 @@ export class CatchUp {
     const gap = this.#gap;
     if (gap === undefined || gap.peers?.has(peer) === false) return undefined;
     if (gap.contacts.size === 0) {
-      gap.deadlineMs = this.#nowMs + CATCH_UP_MS;
+      gap.deadlineMs = Math.max(this.#nowMs + CATCH_UP_MS, gap.isOutdated ? gap.deadlineMs : 0);
       // This is the first moment at which a reply can end the gap.
       this.#deps.clock.after(FRESH_MS, () => this.#gap === gap && this.#sendSummary(peer));
     }
@@ -198,7 +231,7 @@ export class CatchUp {
       if (own.hosts === message.hosts) contact.versions = [];
     } else if (message.type === 'host-versions' && !message.isReply) {
       if (!this.#hasVersions(contact)) contact.versions = message.versions;
-    } else if (message.type === 'catalog-keys') {
+    } else if (message.type === 'catalog-keys' && !this.#gap?.isOutdated) {
       if (mayBeTruncated(message.keys)) this.#prolong(message);
       else if (!this.#hasKeys(contact)) contact.keys = message.keys;
     } else return;
@@ -224,12 +257,15 @@ export class CatchUp {
   }
 
   #begin(peers?: ReadonlySet<HostId>): Gap {
-    this.#gap = { peers, contacts: new Map(), beganAtMs: this.#nowMs, deadlineMs: this.#nowMs + ALONE_MS };
+    const beganAtMs = this.#nowMs;
+    this.#gap = { peers, contacts: new Map(), beganAtMs, deadlineMs: beganAtMs + ALONE_MS, isOutdated: false };
+    if (this.#isLongUncompared()) this.#markOutdated();
     return this.#gap;
   }
 
-  #end(): void {
+  #end(hasGivenUp = false): void {
     if (this.#gap === undefined) return;
+    this.#hasGivenUp = hasGivenUp;
     this.#gap = undefined;
     this.#hasEndedOnce = true;
     this.#healedAtMs = this.#nowMs;

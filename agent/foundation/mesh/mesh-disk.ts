@@ -16,6 +16,7 @@ import type { ReadRecord } from './core/records/record-table.ts';
 import type { RetentionRule } from './core/records/retention.ts';
 import { LastAddresses } from './last-addresses.ts';
 import type { Store, StoreOp } from './store.ts';
+import { forgetVector, VectorStore } from './vector-store.ts';
 
 const CATALOG = 'catalog/';
 const INCARNATION = 'mesh/incarnation';
@@ -30,6 +31,8 @@ export interface LoadedMesh {
   /** The wall clock time at startup. */
   readonly startedAtMs: number;
   persist(records: readonly CatalogRecord[], removed: readonly string[]): void;
+  /** Call it when the catalog's version vector has advanced. */
+  persistVector(): void;
   /** Resolves when everything passed to `persist` is synced, and rejects if the write fails. */
   flushed(): Promise<void>;
   /** Whether the last write failed. */
@@ -51,7 +54,10 @@ export async function loadMesh(
     const decoded = decodeRecord(op.value);
     if (decoded.ok) markStored(catalog, decoded.record);
   });
-  await loadCatalog(catalog, store, writer, nowMs);
+  const vectorStore = new VectorStore(catalog, clock);
+  await vectorStore.load(store);
+  const { outdated, intact } = await loadCatalog(catalog, store, nowMs);
+  vectorStore.checkCount(intact);
   const count = catalog.quarantine.list().length;
   if (count > 0) log.warn({ count }, 'stored records cannot be read');
   const startIncarnation = nextIncarnation(await store.get(INCARNATION), nowMs);
@@ -66,10 +72,12 @@ export async function loadMesh(
     addresses,
     startIncarnation,
     startedAtMs: nowMs,
-    persist: (records, removed) => writer.add(opsOf(records, removed)),
+    persist: (records, removed) => writer.add([...opsOf(records, removed), ...vectorStore.opsWithRecords()]),
+    persistVector: () => writer.add(vectorStore.opsAfterComparison()),
     flushed: () => writer.flushed(),
     isFailing: () => writer.isFailing,
   };
+  disk.persist([], outdated);
   const incarnation = new TextEncoder().encode(String(startIncarnation));
   writer.add([{ type: 'put', key: INCARNATION, value: incarnation }]);
   await writer.flushed().catch(unlessFull);
@@ -91,12 +99,21 @@ function createRecordReader(store: Store, prefix: string, log: Log): ReadRecord 
   };
 }
 
-/** Loads one record at a time. Reading all at once needs several times the memory, which the process never releases. */
-async function loadCatalog(catalog: CatalogState, store: Store, writer: BatchWriter, nowMs: number): Promise<void> {
+/**
+ * Loads one record at a time. Reading all at once needs several times the memory, which the process never releases.
+ *
+ * @returns the keys to delete from the disk, and the number of records that were intact
+ */
+async function loadCatalog(catalog: CatalogState, store: Store, nowMs: number) {
+  const outdated: string[] = [];
+  let intact = 0;
   for await (const [key, bytes] of store.entries(CATALOG)) {
-    const outdated = loadRecord(catalog, key.slice(CATALOG.length), bytes, nowMs);
-    writer.add(opsOf([], outdated));
+    const removed = loadRecord(catalog, key.slice(CATALOG.length), bytes, nowMs);
+    if (removed === undefined) continue;
+    outdated.push(...removed);
+    intact += 1;
   }
+  return { outdated, intact };
 }
 
 /** Stores the initial catalog of a joining host or a new mesh, before the agent's first start. */
@@ -115,7 +132,7 @@ export async function* storedRecords(store: Store): AsyncGenerator<CatalogRecord
 export async function replaceRecords(store: Store, records: readonly CatalogRecord[]): Promise<void> {
   const removed = new Set(await Array.fromAsync(store.entries(CATALOG), ([key]) => key.slice(CATALOG.length)));
   for (const { key } of records) removed.delete(key);
-  await store.write(opsOf(records, [...removed]));
+  await store.write([...opsOf(records, [...removed]), forgetVector]);
 }
 
 const opsOf = (records: readonly CatalogRecord[], removed: readonly string[]): StoreOp[] => [

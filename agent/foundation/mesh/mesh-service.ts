@@ -101,8 +101,8 @@ export class MeshService implements LivenessView {
   #cancelRepublish: (() => void) | undefined;
   #isStopped = false;
   #isLeaving = false;
-  /** What this host's record says about its disk. */
-  #reportsDiskFailing = false;
+  /** What this host's record says about its catalog. */
+  #reported = { isDiskFailing: false, isCatalogOutdated: false };
   #startedAtMs = 0;
   /** When peers had a newer record of this host than the host itself, on the monotonic clock. */
   #aheadAtMs: readonly number[] = [];
@@ -138,10 +138,17 @@ export class MeshService implements LivenessView {
     this.#stopTicks = this.#deps.clock.every(TICK_MS, () => {
       this.#catchUp.onTick();
       this.step({ type: 'tick' });
-      if (this.#reportsDiskFailing === this.isDiskFailing()) return;
-      this.#reportsDiskFailing = !this.#reportsDiskFailing;
-      this.#republish();
+      this.#updateReport();
     });
+  }
+
+  #updateReport(): void {
+    const isDiskFailing = this.isDiskFailing();
+    const isCatalogOutdated = this.#catchUp.servesOutdatedCatalog();
+    if (isDiskFailing === this.#reported.isDiskFailing && isCatalogOutdated === this.#reported.isCatalogOutdated)
+      return;
+    this.#reported = { isDiskFailing, isCatalogOutdated };
+    this.#republish();
   }
 
   /** Makes `stop` announce that this host has shut down, so that the others neither suspect it nor assume a partition. */
@@ -168,6 +175,14 @@ export class MeshService implements LivenessView {
   /** Returns false for a moment after a start, a freeze or a partition, while this member fetches what it has missed. */
   isCaughtUp(): boolean {
     return this.#catchUp.isDone();
+  }
+
+  /**
+   * Returns true while this member catches up after so long that its catalog may have records whose tombstones are gone, such as a
+   * revoked token. That takes about a second, or 60 s if no peer answers.
+   */
+  mayLackDeletions(): boolean {
+    return this.#catchUp.mayLackDeletions();
   }
 
   /** Returns whether this member has caught up after its start. From then on, it can serve requests. */
@@ -267,8 +282,9 @@ export class MeshService implements LivenessView {
     this.#cancelRepublish = undefined;
     const { incarnation, sequence } = this.#version;
     const workers = this.#sessions;
-    const disk = this.#reportsDiskFailing && { isDiskFailing: true };
-    const added = { ...(workers.length > 0 && { workers }), ...disk };
+    const { isDiskFailing, isCatalogOutdated } = this.#reported;
+    const report = { ...(isDiskFailing && { isDiskFailing }), ...(isCatalogOutdated && { isCatalogOutdated }) };
+    const added = { ...(workers.length > 0 && { workers }), ...report };
     const payload = new TextEncoder().encode(
       Object.keys(added).length === 0 ? json : canonicalJson({ ...JSON.parse(json), ...added }),
     );
@@ -277,7 +293,7 @@ export class MeshService implements LivenessView {
     const signed = { hostId: record.hostId, incarnation, sequence, payload, signature };
     const patch = createPatch(signed, this.state.hosts.get(record.hostId)?.signed);
     this.step({ type: 'publish-host', record: signed, patch });
-    this.#listener?.onHostRecord(disk ? { ...record, ...disk } : record, incarnation);
+    this.#listener?.onHostRecord(Object.keys(report).length === 0 ? record : { ...record, ...report }, incarnation);
   }
 
   step(event: MeshEvent): void {
@@ -398,6 +414,9 @@ export class MeshService implements LivenessView {
         break;
       case 'persist-catalog':
         disk.persist(effect.records, effect.removed);
+        break;
+      case 'vector-changed':
+        disk.persistVector();
         break;
       case 'deliver-host': {
         const { hostId, incarnation } = effect.record;

@@ -1,4 +1,4 @@
-import { sshKeyActor } from '../../foundation/access/core/ssh-key-actor.ts';
+import type { AccessServices } from '../../foundation/access/index.ts';
 import { sshKeyRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { SshApi } from './api.ts';
@@ -22,6 +22,7 @@ export type SshAdapters = Pick<PortForwardsDeps, 'portDialer'>;
 
 type SshModuleDeps = ContainerGateDeps &
   HostKeyDeps &
+  Pick<AccessServices, 'credentials'> &
   Omit<PortForwardsDeps, 'gate' | 'records'> &
   Pick<SshBackend, 'containerFiles' | 'log'> & { readonly platform: Pick<SshBackend, 'shells'> };
 
@@ -37,7 +38,7 @@ export function createSshModule(deps: SshModuleDeps) {
     gate,
     hostKey,
     portForwards,
-    actorOfKey: (id) => sshKeyActor(records, id, deps.clock.nowMs()),
+    actorOfKey: (id) => deps.credentials.authenticateKey(id),
   };
   const api: SshApi = { portForwards, sshHostKey: hostKey, sshKeysManagedBy: (actor) => keysManagedBy(records, actor) };
   return { services: { ssh }, api };

@@ -1,12 +1,14 @@
+import { isUnanswered, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import type { BriefPauses } from '../../foundation/docker/brief-pauses.ts';
+import { isLost } from '../../foundation/docker/engine.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { memberRecords } from '../../foundation/hosts/records.ts';
-import { watch } from '../../foundation/lib/controllers/controller.ts';
+import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import type { Store } from '../../foundation/mesh/store.ts';
@@ -27,6 +29,15 @@ export type VolumesModuleDeps = VolumesAdapters & AppsModuleDeps & AppsServices 
 
 /** How often unfinished work is checked. Nothing announces a write to a volume, or that a host has been down for too long. */
 export const POLL = { requeueAfterMs: 3_000 };
+
+/**
+ * Tries again after the errors that need no report: Docker is down, which the host's status already shows, a volume is in use until
+ * its containers have stopped, or this host is a worker that is cut off.
+ */
+export function pollIfTemporary(error: unknown): Result {
+  if (isUnanswered(error) || (error instanceof ShoalError && (isLost(error) || error.code === 'conflict'))) return POLL;
+  throw error;
+}
 
 /** Adds the helpers that all services of this module use. `stopped` aborts when the agent stops. */
 export function createContext(deps: VolumesModuleDeps, stopped: AbortSignal) {

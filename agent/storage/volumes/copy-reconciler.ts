@@ -1,16 +1,14 @@
-import { isUnanswered, ShoalError } from '../../../protocol/errors.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
-import { isLost } from '../../foundation/docker/engine.ts';
 import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { controlledAmong } from '../../workloads/apps/core/restore-pause.ts';
 import { rejoinRecords } from '../../workloads/apps/records.ts';
 import type { VolumesContext } from './context.ts';
-import { POLL } from './context.ts';
+import { POLL, pollIfTemporary } from './context.ts';
 import { CHECK_MS, CopyMeasurer } from './copy-measurer.ts';
 import type { CopyRecorder } from './copy-recorder.ts';
 import {
@@ -277,13 +275,4 @@ export class CopyReconciler {
     this.#started.delete(copyId);
     this.#measurer.forget(copyId);
   }
-}
-
-/**
- * Tries again after the errors that need no report: Docker is down, which the host's status already shows, a volume is in use until
- * its containers have stopped, or this host is a worker that is cut off.
- */
-function pollIfTemporary(error: unknown): Result {
-  if (isUnanswered(error) || (error instanceof ShoalError && (isLost(error) || error.code === 'conflict'))) return POLL;
-  throw error;
 }

@@ -46,13 +46,14 @@ import { resolveNfsServer } from './nfs-volumes.ts';
 import { encryptPlugin } from './plugin-options.ts';
 import { PluginVolumes } from './plugin-volumes.ts';
 import type { PointInTime } from './point-in-time.ts';
-import { findSecondHistories, findVolumeProblems } from './problems.ts';
+import { findSecondHistories, findUnlistedVolumes, findVolumeProblems } from './problems.ts';
 import { copyRecords, databaseRecords, deletionRecords, volumeRecords } from './records.ts';
 import { findAppsApart, preferenceOf, warningsOfMove } from './related-hosts.ts';
 import { restoreVolumeRecords } from './restore-volume-records.ts';
 import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
 import { switchVolumes } from './switch-volume.ts';
+import { UnlistedCopies } from './unlisted-copies.ts';
 import { UnrecordedCopies } from './unrecorded-copies.ts';
 import { VolumeMounter } from './volume-mounter.ts';
 import type { VolumeSequence } from './volume-steps.ts';
@@ -86,6 +87,7 @@ export const volumesModule = {
   adds: {
     problemCheck,
     secondHistories: problemCheck,
+    unlistedVolumes: problemCheck,
     tiedApps: problemCheck,
     createVolume: commandHandler('volume.create'),
     sharingIsExplicit: commandCheck(...writerCommands),
@@ -111,6 +113,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const copyRecorder = hasCatalog ? createCopyRecorder(context) : createWorkerCopyRecorder(context);
   const copies: LocalCopies = new LocalCopies(context, copyRecorder, (copy) => unrecorded.add(copy));
   const unrecorded = new UnrecordedCopies(context, copies);
+  const unlisted = new UnlistedCopies(context, copies);
   const reconciler = new CopyReconciler(context, copies, copyRecorder);
   const plugins = new PluginVolumes(context);
   const mounter = new VolumeMounter(context, copies, reconciler, plugins, copyRecorder);
@@ -138,6 +141,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     hasLocalData: ({ stack, app: name, version, spec }) =>
       hasLocalData(records, { stack, name }, records.get(versionRecords.key(stack, name, version))?.spec ?? spec),
     pluginReport: () => plugins.report(),
+    unlistedVolumes: () => unlisted.report(),
   };
   const pluginProblemOf: PluginProblems = (driver, stack, apps) => plugins.problemOf(driver, stack, apps);
   const detailsOf = (stack: string, name: string) =>
@@ -154,6 +158,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const adds: Implementations<typeof volumesModule.adds> = {
     problemCheck: (state) => findVolumeProblems(state, api.volumes.list()),
     secondHistories: findSecondHistories,
+    unlistedVolumes: findUnlistedVolumes,
     tiedApps: () => findAppsApart(context),
     createVolume: async (command, sender) => {
       if (command.nfs !== undefined && sender.actor.role !== 'admin')
@@ -211,7 +216,10 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     },
     api,
     adds,
-    init: () => unrecorded.init(),
+    async init() {
+      await unrecorded.init();
+      await unlisted.init();
+    },
     stop: () => stopped.abort(new ShoalError('interrupted', msg('operations.agent-stopping'))),
   };
 }

@@ -46,6 +46,15 @@ export function* findSecondHistories({ records, view }: CheckedState): Generator
   }
 }
 
+/** Finds the Docker volumes that hosts keep without a record. Only operators see them, because their stacks may have new owners. */
+export function* findUnlistedVolumes({ view }: CheckedState): Generator<Finding> {
+  for (const { name: host, record } of view.hosts())
+    for (const { stack, volume, dockerName } of record?.unlistedVolumes ?? []) {
+      const message = msg('volumes.unlisted', { host, volume: `${stack}/${volume}`, dockerName });
+      yield { kind: 'volume.unlisted', subject: host, key: dockerName, message };
+    }
+}
+
 const historyOf = (
   { hostName: host, writtenAt: at }: VolumeCopy,
   code: 'volumes.history' | 'volumes.history-in-use',

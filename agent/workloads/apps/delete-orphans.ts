@@ -8,6 +8,7 @@ import type { Steward } from '../../foundation/catalog/steward.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Controllers } from '../../foundation/lib/controllers/controller.ts';
+import { hlcMs } from '../../foundation/mesh/core/records/hlc.ts';
 import { appRecords } from './records.ts';
 
 /** The record of a recreated app can arrive before the app does. Until then, it looks like one of the deleted app. */
@@ -41,10 +42,11 @@ export function deleteOrphans<Id extends readonly unknown[]>(
     const owner = records.owns(key) ? catalog.get(key)?.value : undefined;
     if (owner?.stack === undefined || owner.app === undefined) return false;
     const appKey = appRecords.key(owner.stack, owner.app);
+    const record = catalog.record(key);
     // An app that is merely unknown may not have arrived yet.
-    return (
-      catalog.record(appKey)?.deleted === true || (catalog.get(appKey)?.value.uid ?? owner.appUid) !== owner.appUid
-    );
+    const isDeleted =
+      record !== undefined && catalog.isDeleted(appKey, { hostId: record.author, atMs: hlcMs(record.hlc) });
+    return isDeleted || (catalog.get(appKey)?.value.uid ?? owner.appUid) !== owner.appUid;
   };
   const isAppRecreated = (key: string): boolean => {
     const { stack = '', app = '' } = (records.owns(key) && catalog.get(key)?.value) || {};

@@ -1,3 +1,4 @@
+import type { UnlistedVolumes } from '../../../protocol/schemas/storage/unlisted-volume.ts';
 import type { PluginReport } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import type { CreateContainer } from '../../foundation/docker/engine.ts';
 import type { ContainerIdentity } from './core/container.ts';
@@ -28,4 +29,6 @@ export interface ContainerVolumes {
   hasLocalData(identity: ContainerIdentity): boolean;
   /** Returns the state of the allowed volume plugins on this host, for its record. */
   pluginReport(): PluginReport;
+  /** Returns the Docker volumes that this host keeps without a record, for its record. */
+  unlistedVolumes(): UnlistedVolumes;
 }

@@ -53,6 +53,7 @@ export const containerVolumes = defineProvider<ContainerVolumes>({
     afterRemove: async () => {},
     hasLocalData: () => false,
     pluginReport: () => [],
+    unlistedVolumes: () => [],
   },
 });
 

@@ -254,6 +254,7 @@ export class HostAgent implements HostService {
       paths: this.#options.pathReport?.(),
       alerts: this.#options.alertReport?.(),
       volumePlugins: this.#options.containerVolumes?.()?.pluginReport(),
+      unlistedVolumes: this.#options.containerVolumes?.()?.unlistedVolumes(),
     });
     return this.#state.engine === 'unknown' ? { ...record, containers: [...this.#previousContainers] } : record;
   }

@@ -51,6 +51,7 @@ export interface HostRecordInput {
   readonly witnessed?: HostRecord['witnessed'];
   readonly alerts?: HostRecord['alerts'];
   readonly volumePlugins?: HostRecord['volumePlugins'];
+  readonly unlistedVolumes?: HostRecord['unlistedVolumes'];
 }
 
 /** Builds the host record. Lists are sorted, so that the same state always gives the same record. */
@@ -88,6 +89,7 @@ export function buildRecord(input: HostRecordInput): HostRecord {
     ...(input.witnessed?.[0] && { witnessed: input.witnessed }),
     ...(input.alerts === undefined ? {} : { alerts: input.alerts }),
     ...(input.volumePlugins?.length ? { volumePlugins: input.volumePlugins } : {}),
+    ...(input.unlistedVolumes?.length ? { unlistedVolumes: input.unlistedVolumes } : {}),
   };
 }
 

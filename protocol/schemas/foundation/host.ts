@@ -4,6 +4,7 @@ import { priorities } from '../../workloads/priority.ts';
 import { RebootHold } from '../fleet/reboot.ts';
 import { AlertReport } from '../health/alert.ts';
 import { BlobUsage, ResolvedImageName } from '../images/image.ts';
+import { UnlistedVolumes } from '../storage/unlisted-volume.ts';
 import { PluginReport } from '../storage/volume-plugin.ts';
 import { HostPath, PathReport } from '../traffic/nat-paths.ts';
 import { containerNetworkFields, Ipv4 } from '../traffic/network.ts';
@@ -245,11 +246,14 @@ export const HostRecord = Type.Object(
     isShuttingDown: Type.Optional(Type.Boolean()),
     /** Present while a member cannot store the catalog, as on a full disk. Other members are then the stewards of its keys. */
     isDiskFailing: Type.Optional(Type.Boolean()),
+    /** Present while a member serves a catalog that it has not compared with a peer's for longer than tombstones are kept. */
+    isCatalogOutdated: Type.Optional(Type.Boolean()),
     network: Type.Optional(NetworkReport),
     paths: Type.Optional(PathReport),
     /** The hosts whose agent is down, and that respond to this member through the tunnel. Only witnesses report them. */
     witnessed: Type.Optional(Type.Array(HostIdSchema, { maxItems: limits.members })),
     volumePlugins: Type.Optional(PluginReport),
+    unlistedVolumes: Type.Optional(UnlistedVolumes),
     alerts: Type.Optional(AlertReport),
     /** The workers whose uplink this member is. */
     workers: Type.Optional(Type.Array(HostIdSchema, { maxItems: limits.members })),

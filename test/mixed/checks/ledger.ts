@@ -1,4 +1,5 @@
 import { primaryVolumeOf } from '../../../agent/storage/volumes/core/database-owners.ts';
+import type { ApiItem } from '../../../protocol/api-client.ts';
 import type { Permit } from '../permits.ts';
 import type { Run } from '../run.ts';
 import { ADOPTABLE_VOLUME, DATABASE, storeOf } from '../test-app.ts';
@@ -31,6 +32,7 @@ interface Store {
 /** Remembers the rows that apps have acknowledged, by `STACK/VOLUME`, and checks that each survives or that its loss has a reason. */
 export class Ledger {
   readonly #run: Run;
+  readonly #pastFailovers: ApiItem<'listEvents'>[] = [];
   readonly #stores = new Map<string, Store>();
   readonly #byId = new Map<string, Row>();
 
@@ -150,10 +152,18 @@ export class Ledger {
     return permits.find('discard', name, Math.max(atMs, seenAtMs)).find((each) => givesUp(each) || wasGone(each));
   }
 
+  /** Call it before days pass, because events expire. */
+  async rememberFailovers(): Promise<void> {
+    this.#pastFailovers.push(
+      ...(await this.#run.admin().list('listEvents', { query: { kind: 'volume.failed-over' } })),
+    );
+  }
+
   /** Lists the reported failovers of a volume, each with the time of the data that it went back to. */
   async #failoversOf(name: string) {
     const [stack = ''] = name.split('/');
-    const events = await this.#run.admin().list('listEvents', { query: { kind: 'volume.failed-over', stack } });
+    const listed = await this.#run.admin().list('listEvents', { query: { kind: 'volume.failed-over', stack } });
+    const events = [...listed, ...this.#pastFailovers.filter((each) => each.stack === stack)];
     const volumesIn = (message: string) =>
       message.matchAll(/\/([\w@-]+)/g).map(([, volume = '']) => `${stack}/${storeOf(volume)}`);
     return events

@@ -1,4 +1,4 @@
-// The documented rules by which something goes, or changes, without a request. Runs are too short for the rules that take a day.
+// The documented rules by which something goes, or changes, without a request. Few runs are long enough for the rules that take a day.
 
 import type { ApiItem } from '../../../protocol/api-client.ts';
 import { stacks } from '../test-app.ts';
@@ -10,6 +10,8 @@ const KEPT_BACKUPS = 3;
 const KEPT_VERSIONS = 50;
 
 type Rule = (period: Period, words: readonly string[]) => boolean;
+
+const haveDaysPassed = ({ before, after }: Period): boolean => after.atMs - before.atMs > 86_400_000;
 
 /** Returns the lowest value that a number has had in a period, or has been asked to have. */
 function lowest({ before, after, allRequests }: Period, key: string): number {
@@ -62,6 +64,8 @@ const versionMayGo: Rule = (period, [stack, , app, , number]) => {
 /** Pushed images stay, unless their repository has a retention rule, which spares immutable tags. Stacks build only into repositories that are named after `web`. */
 const imageMayGo: Rule = (period, [, , repository = '', tag = '']) => {
   if (repository.endsWith('/web')) return true;
+  // The cache of an upstream registry drops what has not been used for days.
+  if (repository.startsWith('docker.io/') && haveDaysPassed(period)) return true;
   const hasRule = ({ facts }: Period['before']) => facts.has(`mesh immutable-tags ${repository}`);
   if (tag.startsWith('v') && [period.before, period.after].every(hasRule)) return false;
   const kept = keysOf(period.after.facts, `mesh image ${repository} *`).length;
@@ -104,7 +108,10 @@ const rules: Readonly<Record<string, Rule>> = {
     !before.facts.has(`${stack} app api`) && everHad(`${stack} build-definition api`),
   '* app api runs image|digest': (period, [stack]) => period.everHad(`${stack} build-definition api`),
   '* volume *': volumeMayGo,
-  '* volume * old-copy *': ({ before, run }, words) => run.lost.has(before.facts.get(words.join(' ')) ?? ''),
+  '* volume * old-copy *': (period, words) =>
+    period.run.lost.has(period.before.facts.get(words.join(' ')) ?? '') ||
+    // `data survives` checks that a second history stays.
+    haveDaysPassed(period),
 };
 
 /** Checks whether a fact may have changed in a period without a request. */

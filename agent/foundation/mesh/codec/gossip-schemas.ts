@@ -5,6 +5,7 @@ import { limits } from '../../../../protocol/limits.ts';
 import { HostIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
 import type { Delta, GossipMessage } from '../core/messages.ts';
 import type { Hlc } from '../core/records/record.ts';
+import { AUTHORS_MAX } from '../core/records/version-vector.ts';
 import { bytes } from './shape.ts';
 
 /** The maximum length of a list in a message. About this many of the smallest entries fit into one frame. */
@@ -47,6 +48,7 @@ export const CatalogRecordSchema = Type.Object({
   deleted: Type.Boolean(),
   value: Type.String({ maxLength: limits.gossipFrameBytes }),
   ancestors: list(hlc, 256),
+  writtenAtMs: Type.Optional(count),
 });
 
 const ids = Type.Object({ ids: list(text) });
@@ -77,7 +79,14 @@ export const messageSchemas = {
   ihave: ids,
   graft: ids,
   prune: Type.Object({}),
-  summary: Type.Object({ liveness: hash, hosts: hash, catalog: hash, isReply }),
+  summary: Type.Object({
+    liveness: hash,
+    hosts: hash,
+    catalog: hash,
+    isReply,
+    droppedMs: count,
+    wantsVector: Type.Boolean(),
+  }),
   'liveness-list': Type.Object({ updates: list(LivenessUpdate), isReply }),
   'host-versions': Type.Object({
     versions: list(Type.Object({ hostId, incarnation: count, sequence: count })),
@@ -88,6 +97,11 @@ export const messageSchemas = {
   'catalog-keys': Type.Object({ buckets: list(bucket), keys: list(Type.Object({ key: text, hlc })), isReply }),
   'catalog-want': Type.Object({ keys: list(text) }),
   'catalog-records': Type.Object({ records: list(CatalogRecordSchema) }),
+  'catalog-vector': Type.Object({
+    catalog: hash,
+    seen: list(Type.Object({ hostId, untilMs: count }), AUTHORS_MAX),
+    droppedMs: count,
+  }),
   'swarm-hello': Type.Object({
     digest,
     sizeBytes: Type.Integer({ minimum: 0, maximum: limits.blobBytes }),

@@ -54,6 +54,8 @@ export type MeshEffect =
       /** Keys to delete. */
       readonly removed: readonly string[];
     }
+  /** The catalog's version vector has advanced. */
+  | { readonly type: 'vector-changed' }
   | { readonly type: 'catalog-changed'; readonly keys: readonly string[] }
   /** Two writes to a key were concurrent. The losing version is kept in the key's history. */
   | ({ readonly type: 'conflict' } & Conflict)

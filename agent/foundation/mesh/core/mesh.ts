@@ -86,6 +86,7 @@ function onMessage(
 /** Updates the member list and removes the host records of non-members. */
 function onMembers(state: MeshState, event: Extract<MeshEvent, { type: 'members' }>, ctx: Context): MeshEffect[] {
   const effects = membership(state, event, ctx);
+  state.catalog.vector.setMembers(state.self, [...state.membership.members.keys()]);
   state.running = undefined;
   state.workers = new Set(event.workers);
   for (const { signed } of [...state.hosts.all()])
@@ -175,6 +176,9 @@ function applySync(state: MeshState, effect: SyncEffect, ctx: Context): MeshEffe
       );
     case 'apply-hosts':
       return effect.records.flatMap((record) => applyHostRecord(state, record, ctx).effects);
+    case 'apply-vector':
+      state.catalog.vector.noteEqual(ctx.nowMs, effect.vector);
+      return [{ type: 'vector-changed' }];
     case 'apply-catalog':
       return applyRecords(state, effect.records, ctx).effects;
     default:

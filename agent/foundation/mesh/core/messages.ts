@@ -2,6 +2,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import type { Liveness } from '../../../../protocol/schemas/foundation/host.ts';
 import type { SignedHostRecord } from './records/host-record.ts';
 import type { CatalogRecord, Hlc } from './records/record.ts';
+import type { SharedVector } from './records/version-vector.ts';
 import type { SwarmMessage } from './swarm-messages.ts';
 
 /** A gossiped member status. The higher incarnation wins, then left > dead > suspect > alive. */
@@ -39,6 +40,10 @@ export type GossipMessage =
       readonly hosts: string;
       readonly catalog: string;
       readonly isReply: boolean;
+      /** The sender's `VersionVector.droppedMs`. */
+      readonly droppedMs: number;
+      /** Asks for a `catalog-vector`, if the catalogs are equal. */
+      readonly wantsVector: boolean;
     }
   | { readonly type: 'liveness-list'; readonly updates: readonly LivenessUpdate[]; readonly isReply: boolean }
   | {
@@ -61,5 +66,7 @@ export type GossipMessage =
     }
   | { readonly type: 'catalog-want'; readonly keys: readonly string[] }
   | { readonly type: 'catalog-records'; readonly records: readonly CatalogRecord[] }
+  /** The sender's version vector. It holds for every member whose catalog has the hash `catalog`. */
+  | ({ readonly type: 'catalog-vector'; readonly catalog: string } & SharedVector)
   // Peer-to-peer image transfer
   | SwarmMessage;

@@ -9,7 +9,7 @@ import { CatalogClock } from '../catalog-clock.ts';
 import { encodeJson } from '../codec/json.ts';
 import { entryKey, MergedView, parseEntryKey, type ViewDifference, type ViewEntry } from '../core/merged-view.ts';
 import { forgetKey, putRecord } from '../core/records/catalog.ts';
-import { formatHlc, HLC_TIME_LENGTH } from '../core/records/hlc.ts';
+import { formatHlc, hlcAuthor } from '../core/records/hlc.ts';
 import type { SignedHostRecord } from '../core/records/host-record.ts';
 import { EVICTION_PREFIX, MEMBER_PREFIX } from '../core/records/keys.ts';
 import type { CatalogRecord, Hlc } from '../core/records/record.ts';
@@ -155,6 +155,11 @@ export class WorkerMesh implements LivenessView {
     return this.isCaughtUp();
   }
 
+  /** A worker accepts no credentials, and its uplinks take no record from it that they have not allowed. */
+  mayLackDeletions(): boolean {
+    return false;
+  }
+
   /** A worker is no steward, so it has no need to wait. */
   async whenCaughtUp(): Promise<void> {}
 
@@ -279,7 +284,7 @@ export class WorkerMesh implements LivenessView {
   #storeRecord(key: string): void {
     const entry = this.#view.held.get(entryKey('catalog', key));
     const hlc = (entry?.stamp ?? '') as Hlc;
-    const author = hlc.slice(HLC_TIME_LENGTH) as HostId;
+    const author = hlcAuthor(hlc);
     if (entry === undefined) forgetKey(this.state.catalog, key);
     else putRecord(this.state.catalog, { key, hlc, author, deleted: false, value: entry.value, ancestors: [] });
   }

@@ -78,7 +78,7 @@ export const othersNaming = (view: CatalogView, copy: VolumeCopy): VolumeCopy[] 
     );
 
 /** Docker may have lost a volume, and given its name to a new one. The labels tell the two apart. */
-const isSameDockerVolume = (a: CopyFacts, b: CopyFacts): boolean =>
+export const isSameDockerVolume = (a: CopyFacts, b: CopyFacts): boolean =>
   a.dockerName === b.dockerName && (a.isAdopted || b.isAdopted ? a.hostName === b.hostName : labelOf(a) === labelOf(b));
 
 export const placeOf = ({ hostId, hostName, dockerName, directory, sizeBytes }: CopyFacts) => ({

@@ -99,9 +99,7 @@ export class AppController {
     const app = catalog.get(key)?.value;
     if (app === undefined) {
       this.#drivers.clear();
-      // Only a tombstone proves that the app was deleted. A missing record may just not have reached this member yet.
-      if (catalog.record(key)?.deleted === true) await this.#removeOrphans(containers, undefined);
-      else if (containers.length > 0) await this.#removeRenamed(containers);
+      await this.#removeWithoutApp(containers, key);
       return [];
     }
     await this.#removeOrphans(
@@ -170,13 +168,18 @@ export class AppController {
     else await this.#removals.execute(planRemoval(orphans).actions);
   }
 
-  /** Removes the containers of an app that was created behind a partition, while its stack got another name. */
-  async #removeRenamed(containers: readonly PlacedContainer[]): Promise<void> {
-    const uids = new Set(this.#deps.catalog.list(appRecords.prefix()).map(({ value }) => value.uid));
+  /** Removes the containers of a deleted app, and those of one that was created behind a partition, while its stack got another name. */
+  async #removeWithoutApp(containers: readonly PlacedContainer[], key: string): Promise<void> {
+    const { catalog } = this.#deps;
+    // A missing record may just not have reached this member yet.
+    const isOfDeleted = ({ hostId, createdAt }: PlacedContainer) =>
+      catalog.isDeleted(key, { hostId, atMs: Date.parse(createdAt) });
+    if (containers.every(isOfDeleted)) return this.#removeOrphans(containers, undefined);
+    const uids = new Set(catalog.list(appRecords.prefix()).map(({ value }) => value.uid));
     // The app's record may still arrive, and its key does not wake this controller.
     this.#deps.requeueAfter(ORPHAN_GRACE_MS);
     await this.#removeOrphans(
-      containers.filter(({ appUid }) => uids.has(appUid)),
+      containers.filter((c) => uids.has(c.appUid) || isOfDeleted(c)),
       undefined,
     );
   }

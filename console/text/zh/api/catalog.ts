@@ -22,6 +22,7 @@ export const catalog: Record<keyof typeof english, string> = {
   'catalog.decrypt-failed': '此主机无法解密 {purpose} 的密钥。请重新设置该密钥。',
   'catalog.no-mesh-key': '此主机没有网格密钥（mesh.key）。请让它退出网格后重新加入。',
   'catalog.no-steward': '命令 {kind} 不能发送给负责成员。',
+  'catalog.was-away': '此主机已离线很长时间，需要先与其他成员比对目录。请一分钟后重试，或使用其他主机。',
   'catalog.not-synced': '此成员仍在同步目录。请稍后重试。',
   'catalog.idempotency-mismatch': '请为每个不同的请求使用新的 Idempotency-Key。',
   'catalog.revision-mismatch': '该对象在你读取之后已被修改。请重新读取后再次修改。',

@@ -9,6 +9,8 @@ export const problems: Record<keyof typeof english, string> = {
   'problems.host-network': '{host} 的网络有问题',
   'problems.host-cut-off': '{host} 的网络有问题，因此不接收新副本',
   'problems.host-proxy': '{host} 上的代理已停止或配置已过期，发往该主机的请求可能失败',
+  'problems.host-outdated':
+    '主机 {host} 已超过 {days} 天未联系到其他成员，正在使用自己的目录提供服务。它可能仍接受已吊销的令牌并运行已移除的应用。请恢复其连接；如果其他主机已永久下线，请移除它们',
   'problems.catalog-full': '目录已使用 {percent}%。达到 100% 时将拒绝新镜像和新版本，请删除不再使用的内容',
   'problems.mesh-paused': '恢复之后，备份、定时任务、git 轮询以及对外部系统的所有更改均已暂停。请在旧网格停止后再继续',
   'problems.mesh-restoring': '恢复之后，在 {hosts} 重新加入之前不会进行调度',

@@ -86,6 +86,8 @@ export const volumes = {
   'volumes.history-unmeasured': '位于 {host}',
   'volumes.history': '位于 {host}，最后写入于 {at}',
   'volumes.history-in-use': '位于 {host}，最后写入于 {at} 或更晚',
+  'volumes.unlisted':
+    '主机 {host} 上仍有卷“{volume}”的数据，而该卷的记录已在此主机未参与时被删除。Shoal 会保留 Docker 卷 {dockerName}，但既不使用也不备份它。如需使用，请运行 `shoal volume create STACK/NAME --host {host} --adopt {dockerName}`。如需删除，请在 {host} 上运行 `docker volume rm {dockerName}`。',
   'volumes.second-history':
     '卷“{volume}”有两份历史。其应用使用的拷贝{current}。旧拷贝 {id} {other}，可能含有应用缺少的写入，因为{cause}。两份拷贝都会保留，但备份只包含正在使用的那一份。如需改用旧拷贝，请运行 `shoal volume switch {volume} --to {id}`。如需查看，请运行 `{look}`。如需删除，请运行 `shoal volume rm {volume} --old-copy {id}`。',
   'volumes.server-does-not-fit': '服务器 {image} 与卷“{volume}”中的数据不匹配，因此未启动。Shoal 将改为部署 {needed}。',

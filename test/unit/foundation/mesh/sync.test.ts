@@ -32,6 +32,8 @@ const foreign = (isReply: boolean, catalog = 'differs'): SyncMessage => ({
   hosts: '0000000000000000',
   catalog,
   isReply,
+  droppedMs: 0,
+  wantsVector: false,
 });
 
 describe('the anti-entropy schedule', () => {

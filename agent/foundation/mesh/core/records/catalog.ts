@@ -1,12 +1,13 @@
 import { type FootprintChange, footprintChange } from './footprint.ts';
 import { HashTree } from './hash-tree.ts';
-import { type HlcClock, hlcMs, newClock } from './hlc.ts';
+import { type HlcClock, newClock } from './hlc.ts';
 import { KeyIndex } from './key-index.ts';
 import { parseHistoryKey } from './keys.ts';
 import { Quarantine } from './quarantine.ts';
-import type { CatalogRecord, Hlc } from './record.ts';
+import type { CatalogRecord, Deletion, Hlc } from './record.ts';
 import { type ReadRecord, RecordTable, sizeOf } from './record-table.ts';
-import { type RetentionRule, type RetentionState, retentionOf } from './retention.ts';
+import { isKeyExpired, type RetentionRule, type RetentionState, retentionOf, writtenMsOf } from './retention.ts';
+import { VersionVector } from './version-vector.ts';
 
 /**
  * A member's copy of the catalog. Only `merge` and `expire` change it, in place. Other code reads it with the
@@ -22,6 +23,7 @@ export interface CatalogState extends RetentionState {
   readonly index: KeyIndex;
   readonly quarantine: Quarantine;
   readonly clock: HlcClock;
+  readonly vector: VersionVector;
   /** The latest timestamps that `draft` has derived from other ones, by key and millisecond. */
   readonly derivedStamps: Map<string, Hlc>;
   /** By key prefix: records older than this were dropped because there were too many, and are not accepted again. */
@@ -42,6 +44,7 @@ export const newCatalog = (retention: readonly RetentionRule[] = [], read?: Read
   index: new KeyIndex(),
   quarantine: new Quarantine(),
   clock: newClock(),
+  vector: new VersionVector(),
   derivedStamps: new Map(),
   countFloors: new Map(),
   tombstoneFloorMs: 0,
@@ -61,13 +64,14 @@ export function putRecord(state: CatalogState, record: CatalogRecord): void {
   if (before !== undefined) state.tree.toggle(record.key, before);
   state.observer?.({
     ...footprintChange(state, record.key, record.deleted ? undefined : record.value),
-    deletedAtMs: record.deleted ? hlcMs(record.hlc) : undefined,
+    deletedAtMs: record.deleted ? writtenMsOf(record) : undefined,
   });
   resize(state, record.key, record.deleted ? 0 : sizeOf(record));
   state.tree.toggle(record.key, record.hlc);
   if (record.deleted) state.index.remove(record.key);
   else state.index.add(record.key);
   state.records.set(record);
+  state.vector.noteAncestors(record);
 }
 
 /** Removes a key without leaving a tombstone. Only for `merge` and `expire`. */
@@ -84,6 +88,11 @@ export function forgetKey(state: CatalogState, key: string): void {
   const rest = (state.losers.get(parsed.of) ?? []).filter((loser) => loser.key !== key);
   if (rest.length > 0) state.losers.set(parsed.of, rest);
   else state.losers.delete(parsed.of);
+}
+
+/** Notes that a tombstone has expired. One of a kind that expires by itself does not count, because its record cannot come back. */
+export function noteDroppedDeletion(state: CatalogState, { key, ms }: Deletion, nowMs: number): void {
+  if (!isKeyExpired(state, key, ms, nowMs)) state.vector.noteDropped(ms);
 }
 
 /** Reports all records and tombstones to the one observer, and from then on every change. The observer must not throw. */

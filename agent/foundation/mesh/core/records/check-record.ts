@@ -23,6 +23,7 @@ export function validateRecord(record: CatalogRecord): RejectReason | undefined 
   if (!isKey(record.key)) return 'bad-key';
   const stamp = parseHlc(record.hlc);
   if (stamp === undefined) return 'bad-stamp';
+  if (!Number.isSafeInteger(record.writtenAtMs ?? 0)) return 'bad-stamp';
   if (stamp.author !== record.author) return 'wrong-author';
   if (!areAncestors(record)) return 'bad-ancestors';
   const history = parseHistoryKey(record.key);

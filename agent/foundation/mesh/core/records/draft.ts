@@ -5,7 +5,7 @@ import { ANCESTORS_MAX, type RejectReason, validateRecord } from './check-record
 import { compareHlc, following, formatHlc, hlcMs, parseHlc, tick } from './hlc.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 import type { FinalState } from './retention.ts';
-import { retentionOf } from './retention.ts';
+import { RETENTION_STEP_MS, retentionOf } from './retention.ts';
 
 /** A requested change to one key. */
 export interface CatalogWrite {
@@ -82,6 +82,7 @@ export function draft(
       deleted: write.value === undefined,
       value: write.value ?? '',
       ancestors: before === undefined ? [] : [before.hlc, ...before.ancestors].slice(0, ANCESTORS_MAX),
+      ...(nowMs - hlcMs(hlc) > RETENTION_STEP_MS && { writtenAtMs: Math.floor(nowMs) }),
     };
     const reason = validateRecord(record);
     if (reason !== undefined) return { ok: false, reason, key: write.key, actual };

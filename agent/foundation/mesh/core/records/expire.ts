@@ -1,5 +1,5 @@
 import { limits } from '../../../../../protocol/limits.ts';
-import { type CatalogState, forgetKey, putRecord } from './catalog.ts';
+import { type CatalogState, forgetKey, noteDroppedDeletion, putRecord } from './catalog.ts';
 import { compareHlc } from './hlc.ts';
 import { kindOf } from './key-index.ts';
 import type { CatalogRecord } from './record.ts';
@@ -10,6 +10,7 @@ import {
   type RetentionRule,
   retentionOf,
   retentionStep,
+  writtenMsOf,
 } from './retention.ts';
 
 interface Expired {
@@ -24,6 +25,7 @@ interface Expired {
  * Call it every few seconds, so that members agree soon after a retention step.
  */
 export function expire(state: CatalogState, nowMs: number): Expired {
+  state.vector.noteTime(nowMs);
   const { changed, removed } = expireByAge(state, nowMs);
   return { changed, removed: [...removed, ...state.retention.flatMap((rule) => expireByCount(state, rule))] };
 }
@@ -35,11 +37,14 @@ function expireByAge(state: CatalogState, nowMs: number): Expired {
   const deletedMs = Array.from(state.records.deletions(), ({ ms }) => ms);
   state.tombstoneFloorMs = Math.max(state.tombstoneFloorMs, floorOfTombstones(deletedMs, limits.tombstones, nowMs));
   const old = [...state.records.allLive()].filter((record) => isExpired(state, record, nowMs));
-  const oldDeletions = state.records.deletions().filter((deletion) => isDeletionExpired(state, deletion, nowMs));
-  const changed = old
+  const oldDeletions = [...state.records.deletions().filter((deletion) => isDeletionExpired(state, deletion, nowMs))];
+  const ended = old
     .filter(({ key }) => retentionOf(state, key)?.finished !== undefined)
-    .map((record): CatalogRecord => ({ ...record, deleted: true, value: '' }))
-    .filter((tombstone) => !isExpired(state, tombstone, nowMs));
+    .map((record): CatalogRecord => ({ ...record, deleted: true, value: '' }));
+  const changed = ended.filter((tombstone) => !isExpired(state, tombstone, nowMs));
+  for (const tombstone of ended)
+    if (isExpired(state, tombstone, nowMs)) state.vector.noteDropped(writtenMsOf(tombstone));
+  for (const deletion of oldDeletions) noteDroppedDeletion(state, deletion, nowMs);
   const tombstoned = new Set(changed.map(({ key }) => key));
   const removed = [...old, ...oldDeletions].flatMap(({ key }) => (tombstoned.has(key) ? [] : key));
   for (const tombstone of changed) putRecord(state, tombstone);

@@ -43,6 +43,9 @@ export function parseHlc(text: string): HlcParts | undefined {
 /** Returns the milliseconds of a timestamp that is known to be valid. */
 export const hlcMs = (hlc: Hlc): number => Number.parseInt(hlc.slice(0, 12), 16);
 
+/** Returns the author of a timestamp that is known to be valid. */
+export const hlcAuthor = (hlc: Hlc): HostId => hlc.slice(HLC_TIME_LENGTH) as HostId;
+
 /** Compares timestamps in their total order. The result is negative if `a` is earlier. */
 export const compareHlc: (a: Hlc, b: Hlc) => number = compareText;
 

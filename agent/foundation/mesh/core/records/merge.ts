@@ -1,13 +1,14 @@
 import { limits } from '../../../../../protocol/limits.ts';
 import { canMerge } from './capacity.ts';
-import { type CatalogState, forgetKey, putRecord } from './catalog.ts';
+import { type CatalogState, forgetKey, noteDroppedDeletion, putRecord } from './catalog.ts';
 import { type RejectReason, validateRecord } from './check-record.ts';
 import { asHistory, losersToKeep } from './history.ts';
-import { advance, hlcMs, parseHlc, receive } from './hlc.ts';
+import { advance, hlcAuthor, hlcMs, parseHlc, receive } from './hlc.ts';
 import { isKey, parseHistoryKey } from './keys.ts';
+import { repeatedTombstoneOf } from './missed-deletions.ts';
 import type { Quarantined } from './quarantine.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
-import { isExpired, isKeyExpired, retentionOf } from './retention.ts';
+import { isExpired, isKeyExpired, retentionOf, writtenMsOf } from './retention.ts';
 
 /** Two concurrent versions of a key. The later timestamp wins, and the loser is kept in the key's history. */
 export interface Conflict {
@@ -58,6 +59,7 @@ export function merge(
   source: MergeSource = 'peer',
 ): MergeOutcome {
   const outcome = new Outcome();
+  state.vector.noteTime(nowMs);
   for (const record of records) {
     const held = state.records.stampOf(record.key);
     if (held === record.hlc) continue;
@@ -68,10 +70,11 @@ export function merge(
       outcome.quarantined.push(state.quarantine.add(quarantineName(record.key, record.hlc), reason, nowMs));
     } else if (isTooOld(state, record, nowMs, source)) {
       outcome.expired += 1;
-      if (source === 'disk') outcome.removals.add(record.key);
+      if (source === 'disk') dropStored(state, record, nowMs, outcome);
     } else {
       state.quarantine.remove(quarantineName(record.key, record.hlc));
-      take(state, record, nowMs, outcome);
+      const tombstone = source === 'peer' ? repeatedTombstoneOf(state, record, nowMs) : undefined;
+      take(state, tombstone ?? record, nowMs, outcome);
     }
   }
   return outcome;
@@ -96,6 +99,14 @@ const quarantineName = (key: string, hlc: Hlc): string => `${key} ${hlc}`;
 function isTooOld(state: CatalogState, record: CatalogRecord, nowMs: number, source: MergeSource): boolean {
   if (source === 'disk' && !record.deleted && retentionOf(state, record.key)?.finished !== undefined) return false;
   return isExpired(state, record, nowMs) || isBelowFloor(state, record.key, record.hlc);
+}
+
+/** Drops a record that has expired while the agent was not running. */
+function dropStored(state: CatalogState, record: CatalogRecord, nowMs: number, outcome: Outcome): void {
+  outcome.removals.add(record.key);
+  if (!record.deleted) return;
+  state.vector.noteAncestors(record);
+  noteDroppedDeletion(state, { key: record.key, ms: writtenMsOf(record) }, nowMs);
 }
 
 function isBelowFloor({ countFloors }: CatalogState, key: string, hlc: Hlc): boolean {
@@ -139,10 +150,25 @@ function take(state: CatalogState, record: CatalogRecord, nowMs: number, outcome
     if (state.losers.has(record.key)) keepLosers(state, record.key, [], outcome);
     return;
   }
-  const kept = asHistory(loser);
+  const kept = asHistory(wins ? renewedIfUnseen(state, loser, winner, nowMs) : loser);
   const isNew = !state.records.has(kept.key);
   keepLosers(state, record.key, isExpired(state, kept, nowMs) ? [] : [kept], outcome);
   if (isNew && state.records.has(kept.key)) outcome.conflicts.push({ winner, loser });
+}
+
+/**
+ * Starts the retention of a losing version again, if it would have expired before its conflict was found. That happens after a long
+ * partition. It does not apply to a version from before the partition, whose key was deleted and created again on the other side.
+ */
+function renewedIfUnseen(
+  state: CatalogState,
+  loser: CatalogRecord,
+  winner: CatalogRecord,
+  nowMs: number,
+): CatalogRecord {
+  const apartSinceMs = state.vector.seenUntilMs(hlcAuthor(winner.hlc));
+  const isUnseen = apartSinceMs > 0 && writtenMsOf(loser) >= apartSinceMs;
+  return isUnseen && isExpired(state, asHistory(loser), nowMs) ? { ...loser, writtenAtMs: Math.floor(nowMs) } : loser;
 }
 
 /** Updates a key's history to match its known versions. */

@@ -19,6 +19,11 @@ export interface CatalogRecord {
   readonly value: string;
   /** The timestamps of up to 8 previous versions, newest first. They distinguish an update from a conflict. */
   readonly ancestors: readonly Hlc[];
+  /**
+   * When it was written, if `hlc` is much older, as in a follow-up of an old record. `hlc` decides the order of versions, and this
+   * decides how long a tombstone or a history record is kept. Milliseconds since the Unix epoch.
+   */
+  readonly writtenAtMs?: number;
 }
 
 /** The key and time of a tombstone. */

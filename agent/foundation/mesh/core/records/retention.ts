@@ -87,16 +87,20 @@ export function isKeyExpired(state: RetentionState, key: string, ms: number, now
   return maxAgeMs !== undefined && ms < cutoffMs(maxAgeMs, nowMs);
 }
 
+/** Returns when a version was written, in milliseconds since the Unix epoch. */
+export const writtenMsOf = ({ hlc, writtenAtMs }: CatalogRecord): number => writtenAtMs ?? hlcMs(hlc);
+
 /** Checks whether a tombstone has expired. */
 export const isDeletionExpired = (state: RetentionState, { key, ms }: Deletion, nowMs: number): boolean =>
   isKeyExpired(state, key, ms, nowMs) || ms < Math.max(cutoffMs(limits.tombstoneMs, nowMs), state.tombstoneFloorMs);
 
 /** Checks whether a record has expired. Every member reaches the same result from the record, the time and the number of tombstones. */
 export function isExpired(state: RetentionState, record: CatalogRecord, nowMs: number): boolean {
-  const ms = hlcMs(record.hlc);
-  if (record.deleted) return isDeletionExpired(state, { key: record.key, ms }, nowMs);
-  if (isKeyExpired(state, record.key, ms, nowMs)) return true;
-  const finished = retentionOf(state, record.key)?.finished;
+  const { key } = record;
+  if (record.deleted) return isDeletionExpired(state, { key, ms: writtenMsOf(record) }, nowMs);
+  const ms = key.startsWith(HISTORY_PREFIX) ? writtenMsOf(record) : hlcMs(record.hlc);
+  if (isKeyExpired(state, key, ms, nowMs)) return true;
+  const finished = retentionOf(state, key)?.finished;
   if (finished === undefined || ms >= cutoffMs(finished.maxAgeMs, nowMs)) return false;
   // The value was validated as a JSON object when it arrived.
   return (finished.finishedAtMs(JSON.parse(record.value)) ?? nowMs) < cutoffMs(finished.maxAgeMs, nowMs);

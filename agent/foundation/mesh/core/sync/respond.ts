@@ -33,6 +33,8 @@ export const summaryOf = (view: SyncView, isReply: boolean): MessageOf<'summary'
   hosts: view.hosts.summary(),
   catalog: catalogSummary(view.catalog),
   isReply,
+  droppedMs: view.catalog.vector.droppedMs,
+  wantsVector: false,
 });
 
 /** Handles one anti-entropy message. If the peer's budget is used up, its data is applied but it gets no response. */
@@ -46,6 +48,8 @@ export function respond(
   switch (message.type) {
     case 'catalog-records':
       return [{ type: 'apply-catalog', from, records: message.records }];
+    case 'catalog-vector':
+      return message.catalog === catalogSummary(view.catalog) ? [{ type: 'apply-vector', from, vector: message }] : [];
     case 'host-records':
       return [{ type: 'apply-hosts', from, records: message.records.slice(0, limits.members) }];
     case 'liveness-list':
@@ -58,12 +62,15 @@ export function respond(
   }
 }
 
-type SyncRequest = Exclude<SyncMessage, { type: 'catalog-records' | 'host-records' | 'liveness-list' }>;
+type SyncRequest = Exclude<
+  SyncMessage,
+  { type: 'catalog-records' | 'catalog-vector' | 'host-records' | 'liveness-list' }
+>;
 
 function reply(message: SyncRequest, view: SyncView, ctx: Context, totalBytes: number): readonly SyncMessage[] {
   switch (message.type) {
     case 'summary':
-      return onSummary(message, view);
+      return [...onSummary(message, view), ...vectorFor(message, view, ctx)];
     case 'host-versions':
       return onHostVersions(message, view, ctx, totalBytes);
     case 'catalog-buckets':
@@ -108,6 +115,16 @@ function onSummary(theirs: MessageOf<'summary'>, view: SyncView): readonly SyncM
   }
   if (own.catalog !== theirs.catalog) messages.push({ type: 'catalog-buckets', hashes: upperHashes(view.catalog) });
   return messages.length === 0 ? [] : [own, ...messages];
+}
+
+/** Responds with the version vector if it was asked for, and holds for the peer too. */
+function vectorFor(
+  { wantsVector, catalog }: MessageOf<'summary'>,
+  view: SyncView,
+  ctx: Context,
+): readonly SyncMessage[] {
+  if (!wantsVector || catalog !== catalogSummary(view.catalog)) return [];
+  return [{ type: 'catalog-vector', catalog, ...view.catalog.vector.toShared(ctx.nowMs) }];
 }
 
 /** Responds with only the entries that differ from the peer's list. */
@@ -187,6 +204,8 @@ function messageBytes(message: SyncMessage): number {
       return MESSAGE_BYTES + (message.hashes.length * ENTRY_BYTES) / 4;
     case 'catalog-keys':
       return MESSAGE_BYTES + message.keys.length * ENTRY_BYTES * 2;
+    case 'catalog-vector':
+      return MESSAGE_BYTES + message.seen.length * ENTRY_BYTES;
     case 'catalog-want':
       return MESSAGE_BYTES + message.keys.length * ENTRY_BYTES;
     case 'catalog-records':

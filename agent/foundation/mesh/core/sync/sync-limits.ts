@@ -7,6 +7,11 @@ export const syncLimits = {
   periodMs: 1_000,
   /** At this interval a random member is chosen instead of a neighbour, so that a split overlay still converges. */
   randomPeerPeriodMs: 10_000,
+  /** The interval at which a member asks a peer for its version vector. A large mesh has a long vector, and asks less often. */
+  vectorPeriodMs: 30_000,
+  vectorPeriodPerMemberMs: 2_000,
+  /** The same while its vector lacks a member, as after a join. */
+  newVectorPeriodPerMemberMs: 200,
   /** The delay before a differing catalog is compared again, to fetch what did not fit into the last round. */
   followUpMs: 250,
   /** A host record newer than this is not pushed, because the broadcast is probably still delivering it. */

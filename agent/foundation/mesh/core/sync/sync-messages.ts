@@ -4,6 +4,7 @@ import type { CatalogState } from '../records/catalog.ts';
 import type { SignedHostRecord } from '../records/host-record.ts';
 import type { HostRecordStore } from '../records/host-records.ts';
 import type { CatalogRecord } from '../records/record.ts';
+import type { SharedVector } from '../records/version-vector.ts';
 
 const syncTypes = [
   'summary',
@@ -14,6 +15,7 @@ const syncTypes = [
   'catalog-keys',
   'catalog-want',
   'catalog-records',
+  'catalog-vector',
 ] as const satisfies readonly GossipMessage['type'][];
 
 /** The anti-entropy messages. */
@@ -33,6 +35,8 @@ export interface SyncView {
 export type SyncEffect =
   | { readonly type: 'send'; readonly to: HostId; readonly message: SyncMessage }
   | { readonly type: 'apply-catalog'; readonly from: HostId; readonly records: readonly CatalogRecord[] }
+  /** The vector of a peer whose catalog is equal to this member's. */
+  | { readonly type: 'apply-vector'; readonly from: HostId; readonly vector: SharedVector }
   /** The mesh core checks the version and the membership of each record. */
   | { readonly type: 'apply-hosts'; readonly from: HostId; readonly records: readonly SignedHostRecord[] }
   | { readonly type: 'apply-liveness'; readonly from: HostId; readonly updates: readonly LivenessUpdate[] };

@@ -13,6 +13,8 @@ export interface SyncState {
   followUp: { readonly peer: HostId; readonly atMs: number } | undefined;
   /** The peer that got the last summary. Only its first reply is counted. */
   asked: HostId | undefined;
+  /** When this member last took over a peer's version vector. */
+  vectorAtMs: number;
 }
 
 export const createSync = (): SyncState => ({
@@ -21,6 +23,7 @@ export const createSync = (): SyncState => ({
   nextRandomPeerAtMs: 0,
   followUp: undefined,
   asked: undefined,
+  vectorAtMs: 0,
 });
 
 type SummaryMessage = Extract<SyncMessage, { type: 'summary' }>;
@@ -49,7 +52,9 @@ export function syncStep(state: SyncState, event: SyncEvent, view: SyncView, ctx
         onReply(state, from, message, view, ctx);
         return [];
       }
-      return respond(peerOf(state.peers, from, ctx.nowMs), from, message, view, ctx);
+      const effects = respond(peerOf(state.peers, from, ctx.nowMs), from, message, view, ctx);
+      if (effects[0]?.type === 'apply-vector') state.vectorAtMs = ctx.nowMs;
+      return effects;
     }
     default:
       return assertNever(event);
@@ -64,17 +69,26 @@ function onTick(
 ): SyncEffect[] {
   const effects: SyncEffect[] = [];
   const { followUp } = state;
+  const wantsVector = isVectorDue(state, view, alive.length, ctx.nowMs);
   if (followUp !== undefined && isDue(followUp.atMs, ctx.nowMs, syncLimits.followUpMs)) {
     state.followUp = undefined;
-    if (alive.includes(followUp.peer)) effects.push(ask(state, followUp.peer, view));
+    if (alive.includes(followUp.peer)) effects.push(ask(state, followUp.peer, view, wantsVector));
   }
   if (!isDue(state.nextAtMs, ctx.nowMs, syncLimits.periodMs * 2)) return effects;
   state.nextAtMs = ctx.nowMs + jittered(syncLimits.periodMs, ctx);
   const isRandomPeer = isDue(state.nextRandomPeerAtMs, ctx.nowMs, syncLimits.randomPeerPeriodMs * 2);
   if (isRandomPeer) state.nextRandomPeerAtMs = ctx.nowMs + jittered(syncLimits.randomPeerPeriodMs, ctx);
   const peer = pick(state, isRandomPeer || neighbours.length === 0 ? alive : neighbours, ctx);
-  if (peer !== undefined) effects.push(ask(state, peer, view));
+  if (peer !== undefined) effects.push(ask(state, peer, view, wantsVector));
   return effects;
+}
+
+/** A member asks for a vector until it gets one, which needs a moment at which two catalogs are equal. */
+function isVectorDue({ vectorAtMs }: SyncState, view: SyncView, members: number, nowMs: number): boolean {
+  const periodMs = view.catalog.vector.hasEveryMember
+    ? Math.max(syncLimits.vectorPeriodMs, members * syncLimits.vectorPeriodPerMemberMs)
+    : members * syncLimits.newVectorPeriodPerMemberMs;
+  return isDue(vectorAtMs + periodMs, nowMs, periodMs);
 }
 
 /** Adds 25 % of jitter in either direction, so that members do not synchronize their timers. */
@@ -87,9 +101,9 @@ function pick(state: SyncState, candidates: readonly HostId[], ctx: Context): Ho
   return ready[Math.floor(ctx.rng() * ready.length)];
 }
 
-function ask(state: SyncState, to: HostId, view: SyncView): SyncEffect {
+function ask(state: SyncState, to: HostId, view: SyncView, wantsVector: boolean): SyncEffect {
   state.asked = to;
-  return { type: 'send', to, message: summaryOf(view, false) };
+  return { type: 'send', to, message: { ...summaryOf(view, false), wantsVector } };
 }
 
 /** Handles the reply to this member's summary. A peer replies only if its summary differs. */

@@ -39,14 +39,18 @@ const signed = fc.record({
   payload: bytes,
   signature: fc.uint8Array({ maxLength: 64 }),
 });
-export const catalogRecord: fc.Arbitrary<CatalogRecord> = fc.record({
-  key: text,
-  hlc,
-  author: hostId,
-  deleted: fc.boolean(),
-  value: anyText,
-  ancestors: fc.array(hlc, { maxLength: 8 }),
-});
+export const catalogRecord: fc.Arbitrary<CatalogRecord> = fc.record(
+  {
+    key: text,
+    hlc,
+    author: hostId,
+    deleted: fc.boolean(),
+    value: anyText,
+    ancestors: fc.array(hlc, { maxLength: 8 }),
+    writtenAtMs: count,
+  },
+  { requiredKeys: ['key', 'hlc', 'author', 'deleted', 'value', 'ancestors'] },
+);
 const delta: fc.Arbitrary<Delta> = fc.oneof(
   fc.record({ kind: fc.constant('liveness' as const), update }),
   fc.record({ kind: fc.constant('host' as const), record: signed }),
@@ -73,7 +77,15 @@ const messages: { [T in GossipMessage['type']]: fc.Arbitrary<Extract<GossipMessa
   ihave: fc.record({ type: is('ihave'), ids: few(text) }),
   graft: fc.record({ type: is('graft'), ids: few(text) }),
   prune: fc.record({ type: is('prune') }),
-  summary: fc.record({ type: is('summary'), liveness: anyText, hosts: anyText, catalog: anyText, isReply }),
+  summary: fc.record({
+    type: is('summary'),
+    liveness: anyText,
+    hosts: anyText,
+    catalog: anyText,
+    isReply,
+    droppedMs: count,
+    wantsVector: fc.boolean(),
+  }),
   'liveness-list': fc.record({ type: is('liveness-list'), updates: few(update), isReply }),
   'host-versions': fc.record({
     type: is('host-versions'),
@@ -93,6 +105,12 @@ const messages: { [T in GossipMessage['type']]: fc.Arbitrary<Extract<GossipMessa
   }),
   'catalog-want': fc.record({ type: is('catalog-want'), keys: few(text) }),
   'catalog-records': fc.record({ type: is('catalog-records'), records: few(catalogRecord) }),
+  'catalog-vector': fc.record({
+    type: is('catalog-vector'),
+    catalog: anyText,
+    seen: few(fc.record({ hostId, untilMs: count })),
+    droppedMs: count,
+  }),
   'swarm-hello': fc.record({
     type: is('swarm-hello'),
     digest,

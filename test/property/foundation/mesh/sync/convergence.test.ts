@@ -60,6 +60,9 @@ describe('anti-entropy', () => {
   it('sends only summaries once all members have converged', () => {
     const mesh = new SmallMesh(3, seeded(2));
     for (const member of mesh.members) member.incarnations.set(hostId(0), 1);
+    // The members first complete their version vectors.
+    mesh.run(10_000);
+    mesh.sent.length = 0;
     mesh.run(10_000);
     expect(new Set(mesh.sent.map(({ message }) => message.type))).toEqual(new Set(['summary']));
     // One summary per member per second, with 25 % of jitter.

@@ -67,6 +67,7 @@ export class SyncMember {
 
   apply(effect: SyncEffect, nowMs: number): void {
     if (effect.type === 'apply-catalog') merge(this.catalog, effect.records, nowMs);
+    if (effect.type === 'apply-vector') this.catalog.vector.noteEqual(nowMs, effect.vector);
     if (effect.type === 'apply-hosts') for (const record of effect.records) this.hosts.put(record, nowMs);
     if (effect.type !== 'apply-liveness') return;
     for (const { hostId: id, incarnation } of effect.updates) {
@@ -85,6 +86,8 @@ export class SmallMesh {
 
   constructor(size: number, rng: () => number, loss = 0) {
     this.members = Array.from({ length: size }, (_, i) => new SyncMember(hostId(i)));
+    const ids = this.members.map(({ id }) => id);
+    for (const { id, catalog } of this.members) catalog.vector.setMembers(id, ids);
     this.#rng = rng;
     this.#loss = loss;
   }

@@ -14,7 +14,7 @@ const onDisk = (state: CatalogState) =>
 
 /** @returns the keys to delete from the disk */
 const loadCatalog = (state: CatalogState, entries: readonly (readonly [string, Uint8Array])[], nowMs: number) =>
-  entries.flatMap(([name, bytes]) => loadRecord(state, name, bytes, nowMs));
+  entries.flatMap(([name, bytes]) => loadRecord(state, name, bytes, nowMs) ?? []);
 
 it('restores the same catalog, including history, with nothing to delete', () => {
   const before = catalogOf(record({ author: anna }), record({ author: bert }), record({ key: 'apps/a/b' }));
