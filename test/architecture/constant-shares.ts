@@ -81,7 +81,8 @@ export const notShared = {
     daemon/address-settings:PEERS_MAX daemon/config:STARTUP_LABELS_MAX daemon/console-files:LEVELS_MAX daemon/open-store:PAGES_MAX
     hosts/token-issuer:MAX_ADDRESSES keys/key-ring:WAITING_WRITES_MAX mesh/check-record:ANCESTORS_MAX
     mesh/gossip-limits:gossipLimits mesh/gossip-schemas:LIST_MAX mesh/history:HISTORY_MAX mesh/hlc:COUNTER_MAX mesh/liveness:INCARNATION_MAX
-    mesh/stream-opening:PREFIX_BYTES_MAX mesh/sync-limits:syncLimits mesh/tombstone-packer:NUMBERED_MAX network/control-server:CONNECTIONS_MAX
+    mesh/stream-opening:PREFIX_BYTES_MAX mesh/sync-limits:syncLimits mesh/tombstone-packer:NUMBERED_MAX
+    mesh/version-vector:AUTHORS_MAX mesh/version-vector:DOTS_MAX network/control-server:CONNECTIONS_MAX
     network/network-service:WAITING_ROUNDS_MAX network/peer-prober:PROBES_MAX releases/host-upgrader:WAITING_MAX
     releases/disk-installation:UNPACKED_BYTES_MAX releases/disk-installation:MANIFEST_BYTES_MAX
     diagnostics/client-bundle:BUNDLE_BYTES_MAX reboots/serve-machine:WAITING_MAX`,

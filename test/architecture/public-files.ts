@@ -52,7 +52,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'foundation/mesh': `byte-streams calls define-call frame-stream identity mesh-disk mesh-service store transport codec/body codec/join
     codec/json codec/shape core/host-in-address core/membership/isolation core/membership/liveness
     core/records/capacity core/records/catalog core/records/check-record core/records/clock-skew
-    core/records/codec core/records/draft
+    core/records/codec core/records/draft core/records/missed-deletions
     core/records/footprint core/records/hlc core/records/key-index core/records/keys core/records/record
     core/records/record-table core/records/retention core/rendezvous core/swarm-messages core/sync/respond
     core/sync/seen-writes core/merged-view worker/input-gate worker/relay worker/worker-mesh`,
