@@ -271,6 +271,8 @@ export const limits = {
   stackItems: 256,
   /** How long a removed stack stays in the bin. */
   stackBinMs: 7 * 86_400_000,
+  /** A certificate or a token is a problem from this long before it expires. */
+  expiryWarningMs: 14 * 86_400_000,
   /** The good deploys of a stack that can be rolled back to. */
   retainedDeploys: 10,
   stackVariables: 1_024,

@@ -70,6 +70,7 @@ const targets: Readonly<Record<ActionOperation, Target | null>> = {
   getStack: workload,
   getUsage: hosts,
   getVolume: ({ stack = '', volume = '' }) => open('volumes', stack, volume),
+  listAccessTokens: page('account', 'nav.account'),
   listBackupSchedules: data,
   listBuilds: page('builds', 'nav.builds'),
   listCertificates: certificates,

@@ -48,6 +48,7 @@ const safeCommands = {
   getStack: ({ stack }) => line('stack show', stack),
   getUsage: () => 'top',
   getVolume: ({ stack, volume }) => line('volume show', pathOf(stack, volume)),
+  listAccessTokens: () => 'token ls',
   listBackupSchedules: ({ stack }) => line('backup drill', stack, '--history'),
   listBuilds: () => 'build ls',
   listCertificates: () => 'cert ls',

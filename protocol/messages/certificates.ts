@@ -8,6 +8,8 @@ export const certificates = {
   'certificates.deleted': 'Certificate {name} was deleted',
   'certificates.acme-retried': 'Retried the failed ACME orders',
   'certificates.authority-created': "The mesh's certificate authority was created",
+  'certificates.authority-renewed':
+    "The mesh's certificate authority was renewed until {notAfter}. It has the same key, so clients still trust it",
   'certificates.authority-conflict':
     'Both sides of a partition created a certificate authority. The older one, {winner}, replaces {losers}. If you exported the newer one, run `shoal cert ca` again',
   'certificates.issued': '{issuer} issued a certificate for {name}, valid until {notAfter}',

@@ -38,6 +38,33 @@ export const problems = {
   'problems.build-not-deployed': 'Build {number} of {name} was not deployed to {app}',
   'problems.job-failed': 'Run {id} of {app} did not succeed',
   'problems.certificate-expiring': 'Certificate {name} expires at {notAfter}',
+  'problems.job-missed': 'Cron job {app} has missed its run of {tick}, and no run has succeeded since',
+  'problems.run-missed-job':
+    'Keep a majority of the hosts running, and wait for the next run. To catch up now: shoal run {app}',
+  'problems.certificate-expired': 'Certificate {name} expired at {notAfter}',
+  'problems.certificate-will-fall-back':
+    "After that, {names} will be served with a certificate from the mesh's CA, which browsers do not trust",
+  'problems.certificate-fell-back':
+    "Visitors of {names} get a certificate from the mesh's CA, which browsers do not trust",
+  'problems.certificate-unused': 'No route uses it',
+  'problems.certificate-handed-over': 'Shoal orders a replacement from the ACME server in the last 7 days',
+  'problems.certificate-not-renewed': 'ACME is turned off, so Shoal does not renew it',
+  'problems.replace-upload':
+    'Shoal cannot renew an upload. Replace it with: shoal cert set {name} --cert-file FILE --key-file FILE. Or remove it with: shoal cert rm {name}',
+  'problems.fix-renewal':
+    'Correct what the error names, and run: shoal cert retry. Or upload a certificate, or remove the route',
+  'problems.turn-on-acme':
+    "Turn ACME on with: shoal setting set acme --email ADDRESS. Or upload a certificate, or remove this one with: shoal cert rm '{name}'",
+  'problems.token-expiring': 'Token {name} of {owner} expires at {at}',
+  'problems.token-expired': 'Token {name} of {owner} expired at {at}',
+  'problems.token-of-user': 'user {user}',
+  'problems.token-of-team': 'team {team}',
+  'problems.token-of-mesh': 'the mesh',
+  'problems.token-used': 'It was in use at {at}',
+  'problems.token-will-fail': 'The API and the registry will then refuse whatever uses it',
+  'problems.token-fails': 'The API and the registry refuse whatever uses it',
+  'problems.replace-token':
+    'Create a new token, and use it in place of this one. Then remove this one with: shoal token rm {id}',
   'problems.certificate-failed': 'The order of a certificate for {name} has failed',
   'problems.no-image-space': 'Host {host} has no space for images: less than 1 GiB of disk is free',
   'problems.image-store-full':

@@ -18,6 +18,7 @@ export const users = {
   'users.token-revoked': 'Token or session {id} was revoked',
   'users.name-taken': 'The name "{name}" is already in use. Choose another name.',
   'users.not-found': 'User "{name}" does not exist.',
+  'users.token-expired': 'This token expired at {at}. Sign in as a user, and create a new one: shoal token create NAME',
   'users.token-not-found': 'Token {id} does not exist.',
   'users.invitation-not-found': 'Invitation {id} does not exist.',
   'users.last-admin': '"{name}" is the last admin. Make another user an admin first.',

@@ -68,7 +68,7 @@ export const notShared = {
     files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX
     ssh/port-forwards:PER_ACTOR_MAX previews/http-forges:PAGES_MAX previews/http-forges:PAGE_ITEMS_MAX previews/send-statuses:REFUSALS_MAX`,
   'only mesh admins and hosts use it': `
-    adoption/adopted-host:WAITING_MAX
+    adoption/adopted-host:WAITING_MAX deploys/records:OUTAGES_MAX
     daemon/worker-health:CONNECTIONS_MAX
     blobs/uplink-client:STREAMS_MAX
     dns/apply-changes:BATCH_RECORDS_MAX dns/cloudflare:PAGES_MAX dns/rfc2136:TRANSFER_BYTES_MAX

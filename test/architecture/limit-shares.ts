@@ -51,7 +51,7 @@ export const bounded = 'streamsPerPeer';
 export const notShared = {
   'a duration': `apiCommandMs idempotencyMs retryMs nonMemberTimeoutMs clockAheadMs tombstoneMs eventRetentionMs
     operationRetentionMs sessionMs accessTokenMaxMs invitationMaxMs deletedSecretMs lastOutputMs logRetentionMs release.restartMs
-    silence.durationMs stackBinMs`,
+    silence.durationMs stackBinMs expiryWarningMs`,
   'applies to one request, stream or message': `apiBodyBytes apiSpecBodyBytes apiUrlBytes apiStreamQueueBytes pageItems
     apiSmallBodyBytes gossipFrameBytes callBodyBytes joinBodyBytes hostPatchBytes leavingContainers moves logLineBytes logTailLines
     accessLogTailLines streamHeaderBytes shellViewers shellReplayBytes shellWindowBytes shellInputBytes usagePoints

@@ -4,8 +4,9 @@
  */
 export const publicFiles: Readonly<Record<string, string>> = {
   'foundation/access': `access-control api-token credentials destination core/access core/allow-lists core/hide-config core/roles
-    core/push-actors core/root-tokens core/ssh-key-actor core/suspension core/tenants core/token-actor core/users http-client
-    send-json`,
+    core/push-actors core/root-tokens core/ssh-key-actor core/suspension core/tenants core/token-actor core/token-expiry core/users
+    http-client send-json`,
+  'foundation/users': 'core/access-tokens',
   'workloads/apps': `capacity check-stack-empty commands delete-orphans local-decisions submit-with-stack controller/define-per-app controller/observe-roster
     controller/operation-writer controller/ready-times core/apps core/autoscale-policy core/capabilities
     core/change-times core/command-spec core/conflicts core/delete-versions core/deploy/lifecycle core/deploy/displacing core/deploy/version-volumes core/deployments

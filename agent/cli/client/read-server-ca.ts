@@ -39,3 +39,15 @@ export async function readServerCa(url: URL, signal: AbortSignal): Promise<{ pem
 /** Returns a certificate's fingerprint in the form that the API uses. */
 export const fingerprintOf = (pem: string): string =>
   `sha256:${new X509Certificate(pem).fingerprint256.replaceAll(':', '').toLowerCase()}`;
+
+/** Checks whether a CA's certificate is the pinned one or its renewal, which has the same key and is signed with it. */
+export function isSameCa(pem: string, pinnedPem: string): boolean {
+  try {
+    const { publicKey } = new X509Certificate(pinnedPem);
+    const offered = new X509Certificate(pem);
+    return pem === pinnedPem || (offered.publicKey.equals(publicKey) && offered.verify(publicKey));
+  } catch {
+    // The pinned file is damaged.
+    return false;
+  }
+}

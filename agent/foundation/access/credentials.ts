@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { AccessTokenRecord } from '../../../protocol/schemas/foundation/user.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { Clock } from '../lib/clock.ts';
 import { hashOf, unverifiedIssueTimeMs } from './api-token.ts';
 import { sshKeyActor, sshKeyIdOf } from './core/ssh-key-actor.ts';
-import { accessTokenIdOf, idOfHash, tokenActor } from './core/token-actor.ts';
+import { accessTokenIdOf, idOfHash, isExpired, tokenActor } from './core/token-actor.ts';
 import { accessTokenRecords, sshKeyRecords } from './records.ts';
 
 /** A token of this age may still be on its way to this member. The margin covers clock skew. */
@@ -19,6 +21,8 @@ export type Holder = Pick<Actor, 'id' | 'revision'>;
 export interface CredentialsDeps {
   readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
   readonly clock: Clock;
+  /** Is told about each token that has authenticated a request, or that would have if it had not expired. */
+  readonly onUse?: (token: AccessTokenRecord) => void;
 }
 
 /** Checks API tokens. */
@@ -33,12 +37,27 @@ export class Credentials {
 
   /** Returns the actor of a token. Only hashes are compared, so the timing reveals nothing about a secret. */
   authenticate(token: string): Actor | undefined {
-    const { catalog, clock } = this.#deps;
-    const offered = hashOf(token).toString('hex');
-    const accessToken = catalog.get(accessTokenRecords.key(idOfHash(offered)))?.value;
-    return accessToken?.secretHash === offered
-      ? tokenActor(catalogViewOf(catalog), accessToken, clock.nowMs())
+    const { catalog, clock, onUse } = this.#deps;
+    const record = this.#recordOf(token);
+    if (record === undefined) return undefined;
+    const actor = tokenActor(catalogViewOf(catalog), record, clock.nowMs());
+    if (actor !== undefined || isExpired(record, clock.nowMs())) onUse?.(record);
+    return actor;
+  }
+
+  /** Tells the holder of a personal token or a robot that it has expired, while its record still exists. */
+  whyRefused(token: string): Message | undefined {
+    const record = this.#recordOf(token);
+    if (record?.expiresAt === undefined || record.type === 'session') return undefined;
+    return isExpired(record, this.#deps.clock.nowMs())
+      ? msg('users.token-expired', { at: record.expiresAt })
       : undefined;
+  }
+
+  #recordOf(token: string): AccessTokenRecord | undefined {
+    const offered = hashOf(token).toString('hex');
+    const record = this.#deps.catalog.get(accessTokenRecords.key(idOfHash(offered)))?.value;
+    return record?.secretHash === offered ? record : undefined;
   }
 
   /** Works like `authenticate`, but waits up to 3 s for a token that another member has just issued. */

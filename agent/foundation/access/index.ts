@@ -2,22 +2,27 @@ import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { WithExtensions } from '../lib/extensions.ts';
+import type { Log } from '../lib/log.ts';
 import { AccessControl } from './access-control.ts';
 import type { AccessApi } from './api.ts';
 import { Credentials } from './credentials.ts';
 import { canAcquire } from './extension-points.ts';
+import { recordTokenUses } from './record-token-uses.ts';
 import { membershipRecords, ownerRecords, teamRecords } from './records.ts';
 
 export const accessModule = { records: [teamRecords, membershipRecords, ownerRecords] };
 
 /** Creates the service that checks API tokens. */
-export function createAccessModule(deps: CatalogServices & WithExtensions & { readonly clock: Clock }) {
+export function createAccessModule(
+  deps: CatalogServices & WithExtensions & { readonly clock: Clock; readonly log: Log },
+) {
   const { catalog, clock, extensions } = deps;
   const access = new AccessControl(catalogViewOf(catalog), (...request) => extensions.one(canAcquire)(...request));
-  const credentials = new Credentials({ catalog, clock });
+  const credentials = new Credentials({ catalog, clock, onUse: recordTokenUses(deps) });
   const api: AccessApi = {
     access,
     authenticate: (token, address) => credentials.authenticateWhenKnown(token, address),
+    whyRefused: (token) => credentials.whyRefused(token),
     isRevoked: (actor) => credentials.isOutdated(actor),
   };
   const teamOf = (stack: string) => access.ownerOf('stack', stack);

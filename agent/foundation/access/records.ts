@@ -2,7 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { MemberRecord } from '../../../protocol/schemas/foundation/member.ts';
 import { LastSignIn, SecondFactorRecord } from '../../../protocol/schemas/foundation/second-factor.ts';
 import { signInPolicy } from '../../../protocol/schemas/foundation/sign-in-settings.ts';
-import { AccessTokenRecord, User, UserRemoval } from '../../../protocol/schemas/foundation/user.ts';
+import { AccessTokenRecord, TokenUse, User, UserRemoval } from '../../../protocol/schemas/foundation/user.ts';
 import { SshKeyRecord } from '../../../protocol/schemas/inspection/ssh.ts';
 import { Membership, type OwnedKind, OwnerRecord, TeamRecord } from '../../../protocol/schemas/tenancy/team.ts';
 import { AllowListRecord } from '../../../protocol/schemas/traffic/egress.ts';
@@ -76,6 +76,14 @@ export const accessTokenRecords = defineRecordKind({
   idOf: (token) => [token.id] as const,
   topics: ['members'],
   retention: { isEssential: true },
+});
+
+/** A use never writes the token's own record, so that it cannot undo a revocation on the other side of a partition. */
+export const tokenUseRecords = defineRecordKind({
+  name: 'tokenuses',
+  schema: TokenUse,
+  path: (id: string) => id,
+  idOf: (use) => [use.id] as const,
 });
 
 /** A sign-in never writes this record, so that it cannot undo a reset on the other side of a partition. */

@@ -3,7 +3,7 @@ import type { ProblemKind } from '../../../protocol/health/problem-kinds.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
-import type { Resource } from '../catalog/core/permission.ts';
+import type { Actor, Resource } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { definePoint } from '../lib/extensions.ts';
 import type { MeshView } from './mesh-view.ts';
@@ -17,10 +17,14 @@ export interface Finding {
   readonly key?: string;
   readonly stack?: string | undefined;
   readonly app?: string | undefined;
+  /** The team that is told about a problem without a stack, and whose share of the list it uses. */
+  readonly team?: string | undefined;
   /** The host that has the problem, or whose loss causes it. */
   readonly hostId?: HostId | undefined;
   /** Readers of this see the problem. The default is its stack, or else the mesh. */
   readonly resource?: Resource | undefined;
+  /** Decides who sees the problem, if no resource says that. */
+  readonly isVisibleTo?: (actor: Actor) => boolean;
   readonly operationId?: string | undefined;
   readonly message: Message;
   readonly evidence?: Message | undefined;

@@ -3,7 +3,7 @@ import type { FastifyRequest } from 'fastify';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { RESTRICTION_HEADER } from '../../../protocol/foundation/restriction.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { msg } from '../../../protocol/messages/message.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { Api } from './typed.ts';
 
@@ -22,6 +22,8 @@ declare module 'fastify' {
 export interface Authenticator {
   /** Returns the actor that a bearer token belongs to, or undefined. Takes constant time with respect to the secret. */
   authenticate(token: string, address?: string): Promise<Actor | undefined>;
+  /** Returns why `authenticate` has refused a token, if its holder may know that. */
+  whyRefused?(token: string): Message | undefined;
   /** Checks whether the token that authenticated an actor has since been revoked, expired or changed its permissions. */
   isRevoked(actor: Actor): boolean;
 }
@@ -54,7 +56,7 @@ export async function registerAuth(app: Api, platform: Authenticator): Promise<v
       );
     }
     reply.header('www-authenticate', 'Bearer');
-    throw new ShoalError('unauthenticated', msg('http.token-required'));
+    throw new ShoalError('unauthenticated', platform.whyRefused?.(token ?? '') ?? msg('http.token-required'));
   });
 }
 

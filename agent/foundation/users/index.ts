@@ -4,6 +4,7 @@ import {
   accessTokenRecords,
   lastSignInRecords,
   secondFactorRecords,
+  tokenUseRecords,
   userRecords,
   userRemovalRecords,
 } from '../access/records.ts';
@@ -55,6 +56,7 @@ export const usersModule = {
     userRemovalRecords,
     passwordRecords,
     accessTokenRecords,
+    tokenUseRecords,
     invitationRecords,
     invitedUserRecords,
   ],

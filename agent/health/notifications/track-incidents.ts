@@ -68,7 +68,7 @@ export function trackIncidents(deps: TrackerDeps, onChange: () => void): () => r
       const effectsOf = coveredEffects(completed);
       const causes = new Map([...effectsOf].flatMap(([cause, effects]) => effects.map((effect) => [effect, cause])));
       incidents = completed.map((problem) => {
-        const { id, kind, at, stack, app, hostId } = problem;
+        const { id, kind, at, stack, team, app, hostId } = problem;
         const covering = causes.get(problem);
         const isIncluded =
           problem.isIncluded ||
@@ -76,7 +76,14 @@ export function trackIncidents(deps: TrackerDeps, onChange: () => void): () => r
           earlierOf(problem).some((cause) => bySeverity(cause, problem) <= 0);
         const message = incidentText(problem, effectsOf.get(problem) ?? []);
         const isIncludedInMesh = covering !== undefined;
-        return { id, kind, message, isIncluded, isIncludedInMesh, ...withoutUndefined({ at, stack, app, hostId }) };
+        return {
+          id,
+          kind,
+          message,
+          isIncluded,
+          isIncludedInMesh,
+          ...withoutUndefined({ at, stack, team, app, hostId }),
+        };
       });
       if (canonicalJson(incidents) !== canonicalJson(before)) onChange();
     },

@@ -1,5 +1,5 @@
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
-import { problemCheck } from '../../foundation/hosts/extension-points.ts';
+import { problemCheck, timedProblemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { gauge } from '../../foundation/lib/module.ts';
 import { laterMetric } from '../../inspection/metrics/extension-points.ts';
@@ -20,12 +20,19 @@ import { silenceCommands } from './silences/commands.ts';
 import { activeSilences } from './silences/core/silences.ts';
 import { silenceRecords } from './silences/records.ts';
 import { silenceRoutes } from './silences/routes.ts';
+import { findExpiringTokens } from './token-check.ts';
 
 export const problemsModule = {
   records: [startsRecord, silenceRecords],
   commands: silenceCommands,
   routes: [problemRoutes, silenceRoutes],
-  adds: { alertReport: hostReport('alerts'), measured: problemCheck, events: problemCheck, problemGauge: laterMetric },
+  adds: {
+    alertReport: hostReport('alerts'),
+    measured: problemCheck,
+    events: problemCheck,
+    tokens: timedProblemCheck,
+    problemGauge: laterMetric,
+  },
 };
 
 /** Creates the list of problems that every view shows, and the monitor of this host. */
@@ -42,6 +49,7 @@ export function createProblemsModule(deps: ProblemListDeps & HostMonitorDeps & O
     alertReport: () => monitor.report,
     measured: findRaised,
     events: createEventCheck(deps.catalog),
+    tokens: findExpiringTokens,
     problemGauge: gauge('shoal_problems', 'The problems of the whole mesh, with their effects', samples, labels),
   };
   return { services: { problemList: list, ...forChannels }, api, adds, init: () => monitor.load() };

@@ -43,6 +43,7 @@ const checkZone: Step = ({ subject: name }) => ({ operation: 'checkDnsZone', par
 const showFloating: Step = () => ({ operation: 'getFloatingAddresses' });
 const showImageStorage: Step = () => ({ operation: 'getImageStorage' });
 const showOperations: Step = () => ({ operation: 'listOperations' });
+const showRuns: Step = ({ stack, app }) => ({ operation: 'listRuns', query: { stack, app } });
 const showUsage: Step = () => ({ operation: 'getUsage' });
 const showVolumes: Step = ({ stack }) => ({ operation: 'listVolumes', query: { stack } });
 const showVolume: Step = ({ stack, subject }) => ({
@@ -106,7 +107,8 @@ export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
   'image.bucket': showImageStorage,
   'image.replication': () => ({ operation: 'listRepositories', query: { replicated: true } }),
   'image.store-full': showImageStorage,
-  'job.failed': ({ stack, app }) => ({ operation: 'listRuns', query: { stack, app } }),
+  'job.failed': showRuns,
+  'job.missed': showRuns,
   'maintenance.failed': showOperations,
   'maintenance.stuck': showOperations,
   'mesh.catalog-full': () => ({ operation: 'listRepositories' }),
@@ -130,6 +132,7 @@ export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
   'stack.expiry-waiting': () => ({ operation: 'listHosts' }),
   'standby.degraded': showVolume,
   'standby.stale': showVolume,
+  'token.expiring': () => ({ operation: 'listAccessTokens' }),
   'volume.diverged': showVolume,
   'volume.failed-over': showVolumes,
   'volume.failover-blocked': showVolumes,

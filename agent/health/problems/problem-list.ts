@@ -101,8 +101,8 @@ export class ProblemList {
     return this.#cache.problems;
   }
 
-  readonly teamOf = ({ stack }: Pick<Finding, 'stack'>): string | undefined =>
-    stack && ownerOf(this.#records, 'stack', stack);
+  readonly teamOf = ({ stack, team }: Pick<Finding, 'stack' | 'team'>): string | undefined =>
+    stack ? ownerOf(this.#records, 'stack', stack) : team;
 
   async #follow(): Promise<Result> {
     // One more full check follows each change, because some checks read what other controllers derive from it.

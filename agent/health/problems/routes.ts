@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { severities } from '../../../protocol/health/problem-kinds.ts';
 import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
 import { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
+import { actorOf } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import type { ProblemsApi } from './api.ts';
 import type { FoundProblem } from './problem-list.ts';
@@ -26,10 +27,11 @@ export const problemRoutes = defineRoutes<ProblemsApi>('events', (api, { platfor
         (stack === undefined || stack === problem.stack) &&
         (app === undefined || app === problem.app || problem.affects?.includes(app)) &&
         (host === undefined || host === problem.hostId || host === problem.hostName);
-      const isVisible = ({ resource, stack, hostId, at }: FoundProblem) =>
+      const mayRead = ({ resource, stack, hostId, at }: FoundProblem) =>
         request.may('read', resource ?? (stack ? { type: 'stack', stack, recordedAt: at } : { type: 'mesh' })) ||
         // A failed drain or reboot can name the apps of other teams.
         (!resource && !stack && hostId !== undefined && request.may('host.set', { type: 'host', host: hostId }));
+      const isVisible = (problem: FoundProblem) => problem.isVisibleTo?.(actorOf(request)) ?? mayRead(problem);
       return platform.problems.present(platform.problems.find().filter(isWanted).filter(isVisible));
     },
     keyOf: ({ severity, id }) => `${severities.indexOf(severity)} ${id}`,

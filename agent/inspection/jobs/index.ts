@@ -10,13 +10,17 @@ import type { LogsApi } from '../logs/api.ts';
 import type { JobsApi } from './api.ts';
 import { jobCommands } from './commands.ts';
 import { JobController } from './job-controller.ts';
-import { findFailedRuns } from './problems.ts';
+import { findFailedRuns, findMissedRuns } from './problems.ts';
 import { runRoutes } from './routes.ts';
 import { RunLogs } from './run-logs.ts';
 import { RunOwnership } from './run-ownership.ts';
 import { RunWriter } from './run-writer.ts';
 
-export const jobsModule = { commands: jobCommands, routes: [runRoutes], adds: { problemCheck } };
+export const jobsModule = {
+  commands: jobCommands,
+  routes: [runRoutes],
+  adds: { failedRuns: problemCheck, missedRuns: problemCheck },
+};
 
 /** Creates the controllers that execute the runs of the jobs that this member is the steward of. */
 export function createJobsModule(
@@ -52,7 +56,7 @@ export function createJobsModule(
     runLogs: (run, options, signal) => logs.read(run, options, signal),
   };
 
-  const adds: Implementations<typeof jobsModule.adds> = { problemCheck: findFailedRuns };
+  const adds: Implementations<typeof jobsModule.adds> = { failedRuns: findFailedRuns, missedRuns: findMissedRuns };
   return { adds, api };
 }
 

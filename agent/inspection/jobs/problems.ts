@@ -5,7 +5,9 @@ import { FAILURE_LISTED_MS } from '../../foundation/hosts/problems.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
-import { runRecords } from '../../workloads/apps/records.ts';
+import { runsOf } from '../../workloads/apps/core/runs.ts';
+import { lastTickRecords, runRecords } from '../../workloads/apps/records.ts';
+import { openMissOf } from './core/run-progress.ts';
 
 /** Finds the runs that have failed. A cron job has that problem until a later run has a result, so a run in progress does not hide it. */
 export function* findFailedRuns({ records, ageMs }: CheckedState): Generator<Finding> {
@@ -32,6 +34,24 @@ export function* findFailedRuns({ records, ageMs }: CheckedState): Generator<Fin
       version: run.version,
       at,
       isOver: run !== latest.get(job?.uid ?? '') || (!isRepeated && ageMs(at) > FAILURE_LISTED_MS),
+    };
+  }
+}
+
+/** Finds the cron jobs that have missed a tick. Any number of them is one problem, which a new schedule or a suspension also ends. */
+export function* findMissedRuns({ records }: CheckedState): Generator<Finding> {
+  for (const { stack, app } of records.list(lastTickRecords.prefix()).map(({ value }) => value)) {
+    const job = readApp(records, stack, app);
+    if (job?.state !== 'active' || job.cron === undefined || job.cron.suspended) continue;
+    const missed = openMissOf(runsOf(records, job));
+    if (missed?.scheduledAt === undefined || missed.scheduledAt < job.cron.since) continue;
+    yield {
+      kind: 'job.missed',
+      stack,
+      app,
+      message: msg('problems.job-missed', { app: `${stack}/${app}`, tick: missed.scheduledAt }),
+      evidence: optionalMessage(missed),
+      advice: msg('problems.run-missed-job', { app: `${stack}/${app}` }),
     };
   }
 }

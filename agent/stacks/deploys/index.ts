@@ -31,7 +31,7 @@ import { powerCommand } from './power/power-command.ts';
 import { powerOperation } from './power/power-operation.ts';
 import { dependenciesOf, presentDeploys, presentStack } from './present.ts';
 import { findWaitingExpiries } from './problems.ts';
-import { chunkRecords, settingsRecords } from './records.ts';
+import { chunkRecords, outagesRecord, settingsRecords } from './records.ts';
 import { needsConfirmation, performRemoval, removalStepsOf, retryRemoval } from './remove-stack.ts';
 import { retainedImages } from './retained-images.ts';
 import { reviewCommand, reviewedCommands } from './review-command.ts';
@@ -43,7 +43,7 @@ import { defineStackCleanup } from './stack-controllers.ts';
 import { watchDeploys } from './watch-deploys.ts';
 
 export const deploysModule = {
-  records: [chunkRecords, settingsRecords],
+  records: [chunkRecords, settingsRecords, outagesRecord],
   commands: stackCommands,
   routes: [stackRoutes, sourceRoutes],
   adds: {

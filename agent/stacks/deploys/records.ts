@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { AdoptedProject } from '../../../protocol/schemas/fleet/adoption.ts';
+import { Timestamp } from '../../../protocol/schemas/foundation/common.ts';
 import { StackSettingsRecord } from '../../../protocol/schemas/stacks/stack.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
@@ -31,4 +32,19 @@ export const adoptedProjectRecords = defineRecordKind({
   idOf: ({ stack }) => [stack],
   isPerStack: true,
   isDroppedByRestore: true,
+});
+
+export const OUTAGES_MAX = 64;
+
+/** The times during which no member was running, oldest first. It is written only while the bin has a stack. */
+export const outagesRecord = defineRecordKind({
+  name: 'outages',
+  schema: Type.Object({
+    /** When a member was last known to run. */
+    seenAt: Timestamp,
+    outages: Type.Array(Type.Object({ endedAt: Timestamp, durationMs: Type.Integer({ minimum: 0, maximum: 1e14 }) }), {
+      maxItems: OUTAGES_MAX,
+    }),
+  }),
+  topics: ['apps'],
 });

@@ -10,6 +10,7 @@ import { stackRecords } from '../../workloads/apps/records.ts';
 import { settleConflict, settleStop } from './core/conflicts.ts';
 import { timeToExpiryMs, waitsForAllMembers } from './core/expiry.ts';
 import type { StacksDeps } from './deps.ts';
+import { recordOutages } from './record-outages.ts';
 import { chunkRecords } from './records.ts';
 
 const RETRY_MS = 1_000;
@@ -17,6 +18,7 @@ const RETRY_MS = 1_000;
 /** Settles conflicts over the records of stacks, and removes those whose time to live, or time in the bin, has passed. The key is the name of a stack. */
 export function defineStackCleanup(deps: StacksDeps): void {
   const { controllers, runningOperations, catalog } = deps;
+  const areOutagesKnown = recordOutages(deps);
   const temporary = new RecordIndex(catalog, stackRecords.prefix(), ({ name, deploys, stop }) =>
     deploys?.expiresAt || stop ? [name] : [],
   );
@@ -40,7 +42,7 @@ export function defineStackCleanup(deps: StacksDeps): void {
     debounceMs: 10,
     watches: [stacks, conflicts, deletedContent, operations],
     keys: () => [...temporary.terms(), ...busy(), ...catalog.list(lost).map(({ value }) => value.name)],
-    reconcile: (name, signal) => cleanUp(deps, name, signal),
+    reconcile: (name, signal) => cleanUp(deps, name, areOutagesKnown, signal),
   });
 }
 
@@ -54,7 +56,12 @@ function settlingWrites({ records, catalog, clock }: StacksDeps, stack: string):
 }
 
 /** Settles conflicts over the stack's record, and removes the stack once it has expired. */
-async function cleanUp(deps: StacksDeps, stack: string, signal: AbortSignal): Promise<Result> {
+async function cleanUp(
+  deps: StacksDeps,
+  stack: string,
+  areOutagesKnown: () => boolean,
+  signal: AbortSignal,
+): Promise<Result> {
   const { records, runner, steward, clock } = deps;
   const isSettled = () => settlingWrites(deps, stack).length === 0;
   const leftMs = () => timeToExpiryMs(records, stack, (start) => nowSinceMs(clock, start));
@@ -64,7 +71,7 @@ async function cleanUp(deps: StacksDeps, stack: string, signal: AbortSignal): Pr
   }
   if (leftMs() === Infinity) return;
   if (leftMs() > 0) return { requeueAfterMs: Math.max(leftMs(), RETRY_MS) };
-  if (!(await mayExpire(deps, stack, signal))) return { requeueAfterMs: RETRY_MS };
+  if (!areOutagesKnown() || !(await mayExpire(deps, stack, signal))) return { requeueAfterMs: RETRY_MS };
   // The writes of other members may have arrived just now.
   if (!isSettled() || leftMs() > 0) return { requeueAfterMs: 0 };
   await runner.run({ kind: 'stack.delete', stack, isExpiry: true }, { actor: { id: 'shoal', role: 'admin' }, signal });

@@ -3,19 +3,26 @@ import { acme, consoleDomain } from '../../../protocol/schemas/traffic/certifica
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
 import { serveResource } from '../../foundation/resources/serve-resource.ts';
-import { createAuthority, deleteUpload, putUpload, replaceAuthority, retryOrders } from './core/decisions.ts';
+import {
+  createAuthority,
+  deletableKeyOf,
+  deleteCertificate,
+  putUpload,
+  replaceAuthority,
+  retryOrders,
+} from './core/decisions.ts';
 import { parseCaBundle } from './pem.ts';
-import { AUTHORITY_STEWARD_KEY, acmeAccountRecord, acmeRecord, uploadRecords } from './records.ts';
+import { AUTHORITY_STEWARD_KEY, acmeAccountRecord, acmeRecord } from './records.ts';
 
-const onUpload = {
+const onCertificate = {
   resource: meshResource,
-  stewardKey: ({ certificate }: { readonly certificate: string }) => uploadRecords.key(certificate),
-  references: ({ certificate }: { readonly certificate: string }) => [uploadRecords.key(certificate)],
+  stewardKey: ({ certificate }: { readonly certificate: string }) => deletableKeyOf(certificate),
+  references: ({ certificate }: { readonly certificate: string }) => [deletableKeyOf(certificate)],
 };
 
 export const certificateCommands = [
   defineCommand('certificate.put', {
-    ...onUpload,
+    ...onCertificate,
     decide: putUpload,
     event: ({ certificate: name }) => ({
       kind: 'certificate.uploaded',
@@ -23,8 +30,8 @@ export const certificateCommands = [
     }),
   }),
   defineCommand('certificate.delete', {
-    ...onUpload,
-    decide: deleteUpload,
+    ...onCertificate,
+    decide: deleteCertificate,
     event: ({ certificate: name }) => ({ kind: 'certificate.deleted', message: msg('certificates.deleted', { name }) }),
   }),
   defineCommand('acme.retry', {

@@ -41,7 +41,7 @@ export class HostCertificates implements TlsSource {
     const { meshCa, clock, signal, names } = this.#deps;
     const authority = await meshCa.authority(signal);
     const [name = 'localhost', ...aliases] = names();
-    const subject = [authority.id, name, ...aliases].join();
+    const subject = [authority.id, authority.notAfter, name, ...aliases].join();
     const atMs = clock.nowMs();
     if (this.#issued?.subject !== subject || Math.abs(atMs - this.#issued.atMs) >= RENEW_AFTER_MS) {
       const { certPem, keyPem } = await meshCa.sign(authority, name, aliases);

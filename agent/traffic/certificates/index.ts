@@ -131,10 +131,13 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   });
   controllers.define({
     name: 'certificate-authority',
-    watches: [watchRecords(catalog, [authorityRecords])],
+    watches: [watchRecords(catalog, [authorityRecords]), watch(deps.cipher.keyAdded)],
     stewardKey: () => AUTHORITY_STEWARD_KEY,
     requires: ['synced'],
-    reconcile: () => meshCa.removeNewerAuthorities(),
+    async reconcile() {
+      await meshCa.removeNewerAuthorities();
+      await meshCa.renewAuthority();
+    },
   });
   const lacksAccount = () => catalog.get(acmeRecord.key()) && !catalog.get(acmeAccountRecord.key());
   controllers.define({
@@ -183,7 +186,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     });
 
   const adds: Implementations<typeof certificatesModule.adds> = {
-    timedProblemCheck: (state) => findExpiring(state, listCertificates(inventory())),
+    timedProblemCheck: () => findExpiring(inventory()),
   };
   return {
     adds,

@@ -10,13 +10,14 @@ import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { authoritiesOf, type Inventory, keyPurposes } from './core/inventory.ts';
-import { needsMeshCertificate, obsoleteKeys } from './core/renewal.ts';
+import { isAuthorityDue, needsMeshCertificate, obsoleteKeys } from './core/renewal.ts';
 import { encryptKey, type KeyedCertificate } from './pem.ts';
 import { AUTHORITY_STEWARD_KEY, authorityRecords, issuedRecords, stewardKeyOf } from './records.ts';
 import type { Signer, Validity } from './signer.ts';
 
 const DAY_MS = 86_400_000;
-const AUTHORITY_LIFETIME_MS = 20 * 365 * DAY_MS;
+/** No renewal reaches the copies that browsers and Docker have, so the first certificate must outlive them. */
+const AUTHORITY_LIFETIME_MS = 100 * 365 * DAY_MS;
 const CERTIFICATE_LIFETIME_MS = 90 * DAY_MS;
 /** Certificates are backdated, so that a client whose clock is behind accepts them. */
 const BACKDATE_MS = DAY_MS;
@@ -87,6 +88,24 @@ export class MeshCa {
       ...encryptKey(certificate, cipher, keyPurposes.certificate(name)),
     };
     await steward.change(stewardKeyOf(name), () => [{ key: issuedRecords.key('mesh-ca', name), value }]);
+  }
+
+  /** Extends the CA in the last 20 years of its lifetime, or after it. It keeps its key, so its certificates and its clients are not affected. */
+  async renewAuthority(): Promise<void> {
+    const { inventory, signer, cipher, steward, events } = this.#deps;
+    const { authority, nowMs } = inventory();
+    if (authority === undefined || !isAuthorityDue(authority, nowMs)) return;
+    const keyPem = cipher.decrypt(authority.encryptedKey, keyPurposes.authority);
+    // A clock that is ahead must not make the CA invalid for the present.
+    const validity = { ...this.#validity(AUTHORITY_LIFETIME_MS), notBeforeMs: Date.parse(authority.notBefore) };
+    const { certPem, notAfter } = await signer.renewAuthority({ ...authority, keyPem }, validity);
+    const key = authorityRecords.key(authority.id);
+    await steward.change(AUTHORITY_STEWARD_KEY, () => {
+      // The CA may have been replaced meanwhile, or its key encrypted again.
+      const current = inventory().view.get(key);
+      return current ? [{ key, value: { ...current, certPem, notAfter } }] : [];
+    });
+    events.record({ kind: 'ca.renewed', message: msg('certificates.authority-renewed', { notAfter }) });
   }
 
   async removeNewerAuthorities(): Promise<void> {

@@ -1,6 +1,5 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { NAME_PATTERN } from '../../../protocol/foundation/names.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import {
@@ -13,7 +12,6 @@ import { run } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import type { CertificatesPlatform } from './api.ts';
 
-const uploadName = new RegExp(NAME_PATTERN);
 const params = Type.Object({ certificate: ServerName });
 
 /** Registers the routes for certificates. No response contains a private key. */
@@ -53,13 +51,11 @@ export const certificateRoutes = defineRoutes<CertificatesPlatform>('certificate
   api.delete('/v1/certificates/:certificate', {
     id: 'deleteCertificate',
     needs: ['certificate.delete', 'mesh'],
-    description: 'Deletes an uploaded certificate. Its names fall back to automatic certificates.',
+    description:
+      'Deletes an uploaded certificate, or an ACME certificate while ACME is off. Its names fall back to automatic certificates.',
     params,
     async handle(request, reply) {
       const { certificate } = request.params;
-      if (!uploadName.test(certificate)) {
-        throw new ShoalError('not-found', msg('certificates.upload-not-found', { name: certificate }));
-      }
       await run(platform, request, reply, { kind: 'certificate.delete', certificate });
     },
   });

@@ -12,5 +12,6 @@ export const fakeCertificate = (subject: string, issuer: string, validity: Valid
 
 export const fakeSigner: Signer = {
   createAuthority: async (commonName, validity) => fakeCertificate(commonName, commonName, validity),
+  renewAuthority: async ({ issuer }, validity) => fakeCertificate(issuer, issuer, validity),
   issue: async ({ issuer }, name, validity) => fakeCertificate(name, issuer, validity),
 };

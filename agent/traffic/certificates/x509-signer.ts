@@ -34,17 +34,30 @@ export const x509Signer: Signer = {
     return keyed(certificate, keys.privateKey, commonName);
   },
 
+  async renewAuthority(authority, validity) {
+    const x509 = await loadLibrary();
+    const { subjectName, publicKey, extensions } = new x509.X509Certificate(authority.certPem);
+    const certificate = await x509.X509CertificateGenerator.create({
+      ...commonFields(validity),
+      subject: subjectName,
+      issuer: subjectName,
+      publicKey,
+      signingKey: await signingKeyOf(authority),
+      extensions,
+    });
+    return { ...authority, ...describe(certificate) };
+  },
+
   async issue(authority, name, validity, aliases = []) {
     const x509 = await loadLibrary();
     const keys = await generateKeys();
     const issuer = new x509.X509Certificate(authority.certPem);
-    const issuerKey = createPrivateKey(authority.keyPem).export({ type: 'pkcs8', format: 'der' });
     const certificate = await x509.X509CertificateGenerator.create({
       ...commonFields(validity),
       subject: [{ O: ['Shoal'] }, ...(name.length <= COMMON_NAME_LENGTH_MAX ? [{ CN: [name] }] : [])],
       issuer: issuer.subjectName,
       publicKey: keys.publicKey,
-      signingKey: await webcrypto.subtle.importKey('pkcs8', issuerKey, ALGORITHM, false, ['sign']),
+      signingKey: await signingKeyOf(authority),
       extensions: [
         new x509.BasicConstraintsExtension(false, undefined, true),
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
@@ -62,6 +75,11 @@ const alternativeName = (value: string) => ({ type: isIP(value) === 0 ? 'dns' : 
 
 const generateKeys = () => webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
 
+function signingKeyOf({ keyPem }: KeyedCertificate): Promise<webcrypto.CryptoKey> {
+  const der = createPrivateKey(keyPem).export({ type: 'pkcs8', format: 'der' });
+  return webcrypto.subtle.importKey('pkcs8', der, ALGORITHM, false, ['sign']);
+}
+
 const commonFields = ({ notBeforeMs, notAfterMs }: Validity) => ({
   // The first byte keeps the number positive and its encoding minimal.
   serialNumber: `01${randomBytes(16).toString('hex')}`,
@@ -70,14 +88,20 @@ const commonFields = ({ notBeforeMs, notAfterMs }: Validity) => ({
   signingAlgorithm: ALGORITHM,
 });
 
-const keyed = (
-  certificate: { notBefore: Date; notAfter: Date; toString(format: 'pem'): string },
-  key: webcrypto.CryptoKey,
-  issuer: string,
-): KeyedCertificate => ({
+interface Signed {
+  readonly notBefore: Date;
+  readonly notAfter: Date;
+  toString(format: 'pem'): string;
+}
+
+const describe = (certificate: Signed) => ({
   certPem: `${certificate.toString('pem')}\n`,
-  keyPem: pemOf(KeyObject.from(key)),
-  issuer,
   notBefore: certificate.notBefore.toISOString(),
   notAfter: certificate.notAfter.toISOString(),
+});
+
+const keyed = (certificate: Signed, key: webcrypto.CryptoKey, issuer: string): KeyedCertificate => ({
+  ...describe(certificate),
+  keyPem: pemOf(KeyObject.from(key)),
+  issuer,
 });

@@ -86,6 +86,11 @@ export const ListedAccessToken = Type.Object(
   {
     ...AccessToken.properties,
     address: Type.Optional(Type.String({ description: 'The IP address from which a session was started.' })),
+    isExpired: Type.Optional(
+      Type.Boolean({
+        description: 'A token that expires while it is in use is listed until it is replaced or revoked.',
+      }),
+    ),
     isCurrent: Type.Optional(Type.Boolean({ description: 'Whether this request was sent with it.' })),
   },
   { $id: 'ListedAccessToken' },
@@ -94,6 +99,9 @@ export type ListedAccessToken = Type.Static<typeof ListedAccessToken>;
 
 export const AccessTokenRecord = Type.Object({ ...AccessToken.properties, ...stored, factorId });
 export type AccessTokenRecord = Type.Static<typeof AccessTokenRecord>;
+
+/** The first use of a token in its last weeks. */
+export const TokenUse = Type.Object({ id: HexId, usedAt: Timestamp });
 
 export const CreatedAccessToken = Type.Object(
   { ...AccessToken.properties, token: shownOnce },

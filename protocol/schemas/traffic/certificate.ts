@@ -212,7 +212,7 @@ export const consoleDomain = resource('console', {
 export const certificateCommands = [
   command('ca.replace', { id: AuthorityId, stored: StoredCertificate, newAccount: AcmeAccount }),
   command('certificate.put', { certificate: Name, names: Names, stored: StoredCertificate }),
-  command('certificate.delete', { certificate: Name }),
+  command('certificate.delete', { certificate: ServerName }),
   command('acme.retry', {}),
   /** Proposes a CA. It is stored only if the mesh has none. */
   command('ca.create', { id: AuthorityId, stored: StoredCertificate }),

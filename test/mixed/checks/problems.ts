@@ -9,9 +9,9 @@ import type { Visitors } from './visitors.ts';
 /** The first alert is due after a minute. */
 const OUTAGE_MS = 45_000;
 const SKEW_MS = 60_000;
-/** What stays true after the faults: past failures and crashes, second histories, and what random users have set up wrongly. */
+/** What stays true after the faults: past failures and crashes, old tokens, second histories, and what random users have set up wrongly. */
 const HISTORY =
-  /\.failed|^(backup|standby|git|notification|dns)\.|^app\.(crash-loop|out-of-memory|missing-reference)|^deploy\.(cancelled|waiting)|^route\.(skipped|bypassed)|^disk\.filling|^volume\.(diverged|split-brain)/;
+  /\.failed|^job\.missed|^(token|backup|standby|git|notification|dns)\.|^app\.(crash-loop|out-of-memory|missing-reference)|^deploy\.(cancelled|waiting)|^route\.(skipped|bypassed)|^disk\.filling|^volume\.(diverged|split-brain)/;
 
 const flatten = (problems: readonly HealthProblem[]) => problems.flatMap((each) => [each, ...each.effects]);
 
@@ -53,6 +53,14 @@ export function watchOutages(run: Run, visitors: Visitors): () => Promise<void> 
   };
 }
 
+/** Checks whether a cron job has no missed run, or a successful one after it. */
+async function hasCaughtUp(admin: Client, stack = '', app = ''): Promise<boolean> {
+  const runs = (await admin.get('listRuns', { query: { stack, app } }))?.items;
+  return (
+    runs !== undefined && runs.find(({ state }) => state === 'missed' || state === 'succeeded')?.state !== 'missed'
+  );
+}
+
 /** Lists the problems whose cause is gone, by what the same member says about apps, hosts and deploys. */
 async function outlived(admin: Client, problems: readonly HealthProblem[]): Promise<string[]> {
   const apps = (await admin.get('listApps'))?.items;
@@ -64,6 +72,7 @@ async function outlived(admin: Client, problems: readonly HealthProblem[]): Prom
     if (kind.startsWith('host.') && hosts !== undefined && host === undefined) ids.push(id);
     if (kind === 'host.lost' && host?.status === 'alive') ids.push(id);
     if (kind === 'host.cordoned' && host?.cordoned === false) ids.push(id);
+    if (kind === 'job.missed' && (await hasCaughtUp(admin, stack, app))) ids.push(id);
     if (stack === undefined || !('operation' in next) || next.operation !== 'deployStack') continue;
     const deploys = await admin.list('listOperations', { query: { stack, kind: 'stack-deploy' } });
     // The clocks of hosts differ.

@@ -13,7 +13,7 @@ import {
   saveLogin,
   writeContexts,
 } from '../../client/contexts.ts';
-import { fingerprintOf, readServerCa } from '../../client/read-server-ca.ts';
+import { fingerprintOf, isSameCa, readServerCa } from '../../client/read-server-ca.ts';
 import { parseApiUrls, readToken, resolveTarget, type Target } from '../../client/target.ts';
 import { type CommandModule, positionals } from '../../command-module.ts';
 import { readInput } from '../../io.ts';
@@ -107,7 +107,7 @@ async function chooseCa(
     throw new CliError(exitCodes.denied, `${found}, which does not match --ca-fingerprint`, { next: COMPARE });
   }
   if (pinnedFile !== undefined && existsSync(pinnedFile)) {
-    if (readFileSync(pinnedFile, 'utf8') === pem) return pem;
+    if (isSameCa(pem, readFileSync(pinnedFile, 'utf8'))) return pem;
     const next = isTrusted
       ? 'to trust public CAs instead, run shoal logout first'
       : `${COMPARE}, then pass it with --ca-fingerprint`;

@@ -17,7 +17,7 @@ export const accessTokens: TokenFamily = {
     (await api.list('listAccessTokens')).map((item) => ({
       ...item,
       item,
-      state: 'active',
+      state: item.isExpired ? 'expired' : 'active',
       owner: [item.user, item.team && `team ${item.team}`].filter(Boolean).join(', '),
       role: roleOf(item),
     })),
@@ -69,7 +69,10 @@ async function listTokens(session: Session, isShown: TokenFilter): Promise<void>
       { title: 'ROLE', cell: (token) => roleOf(token) || undefined },
       { title: 'ADDRESS', cell: ({ address }) => address },
       { title: 'CREATED', cell: ({ createdAt }) => createdAt },
-      { title: 'EXPIRES', cell: ({ expiresAt = 'never' }) => expiresAt },
+      {
+        title: 'EXPIRES',
+        cell: ({ expiresAt = 'never', isExpired }) => (isExpired ? `${expiresAt} (expired)` : expiresAt),
+      },
       { title: 'CURRENT', cell: ({ isCurrent }) => (isCurrent ? 'yes' : undefined) },
       { title: 'DESCRIPTION', cell: ({ description }) => description },
     ],

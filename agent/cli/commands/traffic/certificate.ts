@@ -54,7 +54,12 @@ function addCert(cert: Command, handle: Handle): void {
     setCertificate,
   );
   handle(
-    withConfirmFlags(cert.command('rm').description('Remove an uploaded certificate').argument('<certificate>')),
+    withConfirmFlags(
+      cert
+        .command('rm')
+        .description('Remove an uploaded certificate, or one from ACME while that is off')
+        .argument('<certificate>'),
+    ),
     removeCertificate,
   );
 }

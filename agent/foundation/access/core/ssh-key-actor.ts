@@ -2,7 +2,7 @@ import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { sshKeyRecords } from '../records.ts';
 import { suspendedActor } from './suspension.ts';
-import { findMeshRobot } from './token-actor.ts';
+import { findMeshRobot, isExpired } from './token-actor.ts';
 import { findUser, userActor } from './users.ts';
 
 const REVISION_PREFIX = 'ssh-key:';
@@ -26,11 +26,12 @@ export function ownerOfKey(view: CatalogView, id: string): Actor | undefined {
   return owner?.uid === key?.ownerUid ? owner?.actor : undefined;
 }
 
-/** Returns what an SSH key may do now, or undefined if it has no owner. */
+/** Returns what an SSH key may do now, or undefined if it has no owner, or if that is a robot which has expired. */
 export function sshKeyActor(view: CatalogView, id: string, nowMs: number): Actor | undefined {
   const owner = ownerOfKey(view, id);
   if (owner === undefined) return undefined;
   const user = findUser(view, owner.id);
+  if (user === undefined && isExpired(findMeshRobot(view, owner.id) ?? {}, nowMs)) return undefined;
   const suspended = user && suspendedActor(view, user, nowMs);
   return { ...(suspended ?? owner), isDelegated: true, revision: `${REVISION_PREFIX}${id}` };
 }

@@ -27,14 +27,18 @@ export const listMeshRobots = (view: CatalogView): readonly AccessTokenRecord[] 
 export const findMeshRobot = (view: CatalogView, name: string): AccessTokenRecord | undefined =>
   listMeshRobots(view).find((robot) => robot.name === name);
 
+/** Checks that the team of a token or an invitation was not deleted. */
+export const hasItsTeam = (
+  view: CatalogView,
+  { team, teamCreatedAt }: Pick<AccessTokenRecord, 'team' | 'teamCreatedAt'>,
+): boolean => team === undefined || (view.get(teamRecords.key(team))?.createdAt ?? '') === teamCreatedAt;
+
 /** Checks that a token or an invitation has not expired, and that its team was not deleted. */
 export const isInEffect = (
   view: CatalogView,
-  { expiresAt, team, teamCreatedAt }: Pick<AccessTokenRecord, 'expiresAt' | 'team' | 'teamCreatedAt'>,
+  token: Pick<AccessTokenRecord, 'expiresAt' | 'team' | 'teamCreatedAt'>,
   nowMs: number,
-): boolean =>
-  !isExpired({ expiresAt }, nowMs) &&
-  (team === undefined || (view.get(teamRecords.key(team))?.createdAt ?? '') === teamCreatedAt);
+): boolean => !isExpired(token, nowMs) && hasItsTeam(view, token);
 
 /** Returns what a token may do now, or undefined if it is no longer valid. */
 export function tokenActor(view: CatalogView, token: AccessTokenRecord, nowMs: number): Actor | undefined {

@@ -7,11 +7,20 @@ import type {
   ListedAccessToken,
 } from '../../../../protocol/schemas/foundation/user.ts';
 import { may } from '../../access/core/access.ts';
-import { accessTokenIdOf, isInEffect, listMeshRobots } from '../../access/core/token-actor.ts';
+import { accessTokenIdOf, isExpired, isInEffect, listMeshRobots } from '../../access/core/token-actor.ts';
+import { outlastsExpiry } from '../../access/core/token-expiry.ts';
 import { accessTokenRecords } from '../../access/records.ts';
 import { overlay } from '../../catalog/core/overlay.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
-import { accept, type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
+import { deleteWhere } from '../../catalog/core/values-under.ts';
+import {
+  accept,
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  type Verdict,
+  type Write,
+} from '../../catalog/core/verdict.ts';
 import { sessionOriginRecords } from '../records.ts';
 import { expiredTokens } from './sessions.ts';
 import { isNameTaken } from './users.ts';
@@ -27,8 +36,11 @@ const tokenView = ({
   ...token
 }: AccessTokenRecord): AccessToken => token;
 
-const validTokens = (view: CatalogView, nowMs: number): readonly AccessTokenRecord[] =>
-  view.list(accessTokenRecords.prefix()).flatMap(({ value }) => (isInEffect(view, value, nowMs) ? value : []));
+/** Returns the valid tokens, and those that have expired while they were in use. */
+const keptTokens = (view: CatalogView, nowMs: number): readonly AccessTokenRecord[] =>
+  view
+    .list(accessTokenRecords.prefix())
+    .flatMap(({ value }) => (isInEffect(view, value, nowMs) || outlastsExpiry(view, value) ? value : []));
 
 /** Returns the session that authenticated an actor. Personal tokens and robots have none. */
 export function sessionOf(view: CatalogView, actor: Actor): AccessTokenRecord | undefined {
@@ -37,23 +49,25 @@ export function sessionOf(view: CatalogView, actor: Actor): AccessTokenRecord | 
 }
 
 /**
- * Returns the tokens that an actor may see and revoke: its own, and the robots of the teams that it administers.
+ * Checks whether an actor may see and revoke a token: its own, and the robots of the teams that it administers.
  * A guest of the mesh also sees the robots that have a mesh role, but may not revoke them.
  */
+export function canSeeToken(view: CatalogView, actor: Actor, { type, team, userId }: AccessTokenRecord): boolean {
+  if (actor.suspension !== undefined) return false;
+  if (type !== 'robot') return actor.role === 'admin' || userId === sessionOf(view, actor)?.userId;
+  return team === undefined ? actor.role !== 'member' : may(actor, 'robot.create', { type: 'team', team }, view).ok;
+}
+
+/** Lists the tokens that an actor may see. */
 export function tokensVisibleTo(view: CatalogView, actor: Actor, nowMs: number): readonly ListedAccessToken[] {
-  if (actor.suspension !== undefined) return [];
-  const ownId = sessionOf(view, actor)?.userId;
-  const isVisible = ({ type, team, userId }: AccessTokenRecord) => {
-    if (type !== 'robot') return actor.role === 'admin' || userId === ownId;
-    return team === undefined ? actor.role !== 'member' : may(actor, 'robot.create', { type: 'team', team }, view).ok;
-  };
-  return validTokens(view, nowMs)
-    .filter(isVisible)
+  return keptTokens(view, nowMs)
+    .filter((token) => canSeeToken(view, actor, token))
     .map((token) => {
       const origin = view.get(sessionOriginRecords.key(token.userId ?? '', token.id));
       return {
         ...tokenView(token),
         ...(origin && { address: origin.address }),
+        ...(isExpired(token, nowMs) && { isExpired: true }),
         isCurrent: token.id === accessTokenIdOf(actor),
       };
     });
@@ -87,29 +101,38 @@ export function createRobot(command: CommandOf<'robot.create'>, view: CatalogVie
   const robot = { ...issued, ...settings, type: 'robot' } as const;
   if (meshRole === undefined) return store({ ...robot, expiresAt }, view, context);
   // An expired robot is deleted together with the new one's write, so its name is free.
-  if (isNameTaken(overlay(view, expiredTokens(view, context)), name)) return refuseTaken(name);
+  if (isNameTaken(overlay(view, deletionsFor(robot, view, context)), name)) return refuseTaken(name);
   return store(expiresInMs === undefined ? robot : { ...robot, expiresAt }, view, context);
 }
 
 const refuseTaken = (name: string) => refuse('already-exists', msg('users.name-taken', { name }));
 
+/** Returns the deletions that go with a new token. It replaces an expired one that has the same owner and name. */
+function deletionsFor(token: AccessTokenRecord, view: CatalogView, context: DecideContext): readonly Write[] {
+  const isReplaced = (other: AccessTokenRecord) =>
+    other.name === token.name && hasSameOwner(token, other) && isExpired(other, context.nowMs);
+  const replaced = deleteWhere(view, accessTokenRecords.prefix(), isReplaced);
+  return [...replaced, ...expiredTokens(overlay(view, replaced), context)];
+}
+
+const hasSameOwner = ({ type, team, userId }: AccessTokenRecord, other: AccessTokenRecord): boolean =>
+  other.type === type && (type === 'robot' ? other.team === team : other.userId === userId);
+
 function store(token: AccessTokenRecord & { name: string }, view: CatalogView, context: DecideContext): Verdict {
-  const { id, type, name, team, userId, meshRole } = token;
+  const { id, type, name, team, meshRole } = token;
   const ofTeam = teamFields(view, team);
   if (ofTeam === undefined) return refuse('not-found', msg('access.not-found', { kind: 'team', name: team ?? '' }));
-  const all = validTokens(view, context.nowMs).filter((other) => other.type === type && other.hostId === undefined);
-  const siblings = all.filter((other) => (type === 'robot' ? other.team === team : other.userId === userId));
+  const deletions = deletionsFor(token, view, context);
+  const kept = keptTokens(overlay(view, deletions), context.nowMs);
+  const all = kept.filter((other) => other.type === type && other.hostId === undefined);
+  const siblings = all.filter((other) => hasSameOwner(token, other));
   if (siblings.some((other) => other.name === name)) return refuseTaken(name);
   const isFull =
     meshRole === undefined
       ? siblings.length >= limits.accessTokensPerOwner || all.length >= limits.accessTokens
       : siblings.length >= limits.meshRobots;
   if (isFull) return refuse('conflict', msg('users.too-many-tokens'));
-  return accept(
-    tokenView(token),
-    { key: accessTokenRecords.key(id), value: { ...token, ...ofTeam } },
-    ...expiredTokens(view, context),
-  );
+  return accept(tokenView(token), { key: accessTokenRecords.key(id), value: { ...token, ...ofTeam } }, ...deletions);
 }
 
 const isLastingAdmin = ({ meshRole, expiresAt, scope }: AccessTokenRecord): boolean =>

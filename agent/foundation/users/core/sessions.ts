@@ -5,8 +5,9 @@ import { signInPolicy } from '../../../../protocol/schemas/foundation/sign-in-se
 import type { AccessTokenRecord, User } from '../../../../protocol/schemas/foundation/user.ts';
 import { isSetupRequired } from '../../access/core/suspension.ts';
 import { isExpired } from '../../access/core/token-actor.ts';
+import { outlastsExpiry } from '../../access/core/token-expiry.ts';
 import { findUser, listUsers } from '../../access/core/users.ts';
-import { accessTokenRecords, lastSignInRecords, secondFactorRecords } from '../../access/records.ts';
+import { accessTokenRecords, lastSignInRecords, secondFactorRecords, tokenUseRecords } from '../../access/records.ts';
 import { readSetting } from '../../catalog/core/resource-records.ts';
 import { deleteWhere } from '../../catalog/core/values-under.ts';
 import {
@@ -76,9 +77,11 @@ export function originWrites(view: CatalogView, session: string, address: string
   ];
 }
 
-/** Returns the writes that delete expired tokens. */
-export const expiredTokens = (view: CatalogView, { nowMs }: DecideContext): readonly Write[] =>
-  deleteWhere(view, accessTokenRecords.prefix(), (token) => isExpired(token, nowMs));
+/** Returns the writes that delete the expired tokens that are no problem, and the uses of tokens that are gone. */
+export const expiredTokens = (view: CatalogView, { nowMs }: DecideContext): readonly Write[] => [
+  ...deleteWhere(view, accessTokenRecords.prefix(), (token) => isExpired(token, nowMs) && !outlastsExpiry(view, token)),
+  ...deleteWhere(view, tokenUseRecords.prefix(), ({ id }) => view.get(accessTokenRecords.key(id)) === undefined),
+];
 
 /** Signs in a user whose password matched `passwordHash`, unless the password has changed since. */
 export function createSession(

@@ -8,6 +8,8 @@ export interface Incident {
   readonly at?: string;
   /** The stack that is affected. Its owner's channels get the incident. */
   readonly stack?: string | undefined;
+  /** The team whose channels get an incident that has no stack. */
+  readonly team?: string;
   /** The name of the app that is affected. */
   readonly app?: string;
   /** The host that the incident is about. */

@@ -42,7 +42,9 @@ export const isHostDown = ({ kind }: { readonly kind: string }): boolean =>
 
 const placeOf = ({ stack, app, hostId, key }: Related): string => (app ? `${stack}/${app}` : `${hostId} ${key}`);
 
-const identityOf = ({ kind, stack, key }: Pick<Related, 'kind' | 'stack' | 'key'>): string => `${kind} ${stack} ${key}`;
+/** The routes of several stacks can share a certificate, whose name is the key. */
+const identityOf = ({ kind, stack, key }: Pick<Related, 'kind' | 'stack' | 'key'>): string =>
+  kind === 'certificate.failed' ? `${kind} ${key}` : `${kind} ${stack} ${key}`;
 
 /** Returns a function that lists the problems of the same app or disk that explain a problem, the deepest first. */
 export function earlierInChain<T extends Related>(all: readonly T[]): (problem: T) => T[] {

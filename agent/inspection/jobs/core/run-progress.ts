@@ -58,14 +58,25 @@ export function withAttempt({ detail: _waited, codedDetail: _coded, ...run }: Ru
   return { ...run, attempts: [...run.attempts, attempt] };
 }
 
+/** Returns the latest missed tick, unless a later run has succeeded. `runs` are sorted from oldest to newest. */
+export function openMissOf(runs: readonly Run[]): Run | undefined {
+  const last = runs.findLast(({ state }) => state === 'missed' || state === 'succeeded');
+  return last?.state === 'missed' ? last : undefined;
+}
+
 /**
  * Returns the finished runs beyond the history limit. `runs` are sorted from oldest to newest. Ticks that started no run are
  * counted separately, so that they cannot push out the result of the long run that caused them.
+ *
+ * Pruning never changes `openMissOf`: an open miss stays, and a successful run takes the missed ticks before it along.
  */
-export const surplusRuns = (runs: readonly Run[], history: number): Run[] =>
-  [
-    ...Map.groupBy(
-      runs.filter((run) => !isActive(run)),
-      ({ state }) => state === 'skipped' || state === 'missed',
-    ).values(),
-  ].flatMap((kind) => kind.slice(0, -history));
+export function surplusRuns(runs: readonly Run[], history: number): Run[] {
+  const finished = runs.filter((run) => !isActive(run));
+  const byKind = Map.groupBy(finished, ({ state }) => state === 'skipped' || state === 'missed');
+  const surplus = new Set([...byKind.values()].flatMap((kind) => kind.slice(0, -history)));
+  const lastSuccess = finished.findLastIndex((run) => run.state === 'succeeded' && surplus.has(run));
+  const openMiss = openMissOf(runs);
+  return finished.filter(
+    (run, index) => run !== openMiss && (surplus.has(run) || (run.state === 'missed' && index < lastSuccess)),
+  );
+}

@@ -1,5 +1,4 @@
 import { operationName } from '../../../../protocol/foundation/operation-messages.ts';
-import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { isSequential, type SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
@@ -26,6 +25,7 @@ import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { liveSecrets } from '../../../workloads/secrets/core/usage.ts';
 import { gitStackRecords } from '../git-records.ts';
 import { settingsRecords } from '../records.ts';
+import { endOfBinMs } from './expiry.ts';
 import { finishWrites } from './finish-writes.ts';
 import { asStackRun, type StackKind, startOnStack } from './operation-types.ts';
 import { refuseOthers } from './others.ts';
@@ -137,7 +137,7 @@ export function undeleteStack(
 export function presentBin(view: CatalogView, { name, stop, deploys }: StackRecord): Stack['bin'] {
   if (stop?.bin === undefined) return undefined;
   const { removedAt, deletesVolumes } = stop.bin;
-  const endsAt = timestamp({ nowMs: Date.parse(removedAt) + limits.stackBinMs });
+  const endsAt = timestamp({ nowMs: endOfBinMs(view, removedAt) });
   const expiresAt = deploys?.expiresAt !== undefined && deploys.expiresAt < endsAt ? deploys.expiresAt : endsAt;
   return {
     removedAt,

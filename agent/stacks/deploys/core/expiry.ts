@@ -3,6 +3,7 @@ import type { DeployState, StackRecord } from '../../../../protocol/schemas/work
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
+import { offSinceMs } from './outages.ts';
 import { runningOperationOf } from './stacks.ts';
 
 // Two timers can remove a stack: the time to live that a deploy gave it, and the end of its time in the bin.
@@ -16,13 +17,20 @@ export function timeToExpiryMs(view: CatalogView, stack: string, nowSinceMs: Now
   if (runningOperationOf(view, stack)?.kind === 'stack-remove') return Infinity;
   return Math.min(
     deploys?.expiresAt ? timeToLiveMs(view, deploys, nowSinceMs) : Infinity,
-    stop?.bin ? timeInBinMs(stop.bin, nowSinceMs) : Infinity,
+    stop?.bin ? timeInBinMs(view, stop.bin, nowSinceMs) : Infinity,
   );
 }
 
+/** Returns when a stack leaves the bin. That is later by the time for which the whole mesh has been off. */
+export const endOfBinMs = (view: CatalogView, removedAt: string): number =>
+  Date.parse(removedAt) + limits.stackBinMs + offSinceMs(view, removedAt);
+
 /** Returns the time that a stack has left in the bin. Steps of the clock since its removal do not count. */
-export const timeInBinMs = ({ removedAt }: { readonly removedAt: string }, nowSinceMs: NowSinceMs): number =>
-  Date.parse(removedAt) + limits.stackBinMs - nowSinceMs(removedAt);
+export const timeInBinMs = (
+  view: CatalogView,
+  { removedAt }: { readonly removedAt: string },
+  nowSinceMs: NowSinceMs,
+): number => endOfBinMs(view, removedAt) - nowSinceMs(removedAt);
 
 /** Returns the time until a stack expires, or NaN if it never does. Steps of the clock since its last operation do not count. */
 export const timeToLiveMs = (view: CatalogView, stack: DeployState, nowSinceMs: NowSinceMs): number =>

@@ -76,7 +76,7 @@ function expiredTimerOf(view: CatalogView, stack: string, context: DecideContext
   const { nowSinceMs = () => context.nowMs } = context;
   const { deploys, stop } = readStack(view, stack) ?? {};
   if (deploys && timeToLiveMs(view, deploys, nowSinceMs) <= 0) return 'time-to-live';
-  if (stop?.bin && timeInBinMs(stop.bin, nowSinceMs) <= 0) return 'bin';
+  if (stop?.bin && timeInBinMs(view, stop.bin, nowSinceMs) <= 0) return 'bin';
   return undefined;
 }
 

@@ -14,7 +14,7 @@ import {
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { notFound } from '../../../foundation/resources/core/items.ts';
-import { acmeAccountRecord, acmeRecord, authorityRecords, uploadRecords } from '../records.ts';
+import { acmeAccountRecord, acmeRecord, authorityRecords, issuedRecords, uploadRecords } from '../records.ts';
 import { authoritiesOf } from './inventory.ts';
 
 /** The body is empty because it is stored for retries, and these records contain keys. */
@@ -37,9 +37,16 @@ export function putUpload(command: CommandOf<'certificate.put'>, view: CatalogVi
   return write(key, { name, names, ...stored, ...updated(context) } satisfies UploadRecord);
 }
 
-export function deleteUpload({ certificate: name }: CommandOf<'certificate.delete'>, view: CatalogView): Verdict {
-  const key = uploadRecords.key(name);
-  if (view.get(key) === undefined) return refuse('not-found', msg('certificates.upload-not-found', { name }));
+/** Returns the key of the certificate that a user can delete. Only the name of an ACME certificate has a dot. */
+export const deletableKeyOf = (name: string) =>
+  /[.*]/.test(name) ? issuedRecords.key('acme', name) : uploadRecords.key(name);
+
+/** Deletes an upload, or an ACME certificate while ACME is off. Otherwise Shoal would only order that again. */
+export function deleteCertificate({ certificate: name }: CommandOf<'certificate.delete'>, view: CatalogView): Verdict {
+  const key = deletableKeyOf(name);
+  const isRenewed = issuedRecords.owns(key) && view.get(acmeRecord.key()) !== undefined;
+  if (view.get<unknown>(key) === undefined || isRenewed)
+    return refuse('not-found', msg('certificates.upload-not-found', { name }));
   return write(key, undefined);
 }
 

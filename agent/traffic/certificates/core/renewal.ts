@@ -1,5 +1,6 @@
 import type {
   AcmeRecord,
+  AuthorityRecord,
   ChallengeType,
   IssuedRecord,
   OrderRecord,
@@ -8,6 +9,7 @@ import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { issuedRecords, orderRecords } from '../records.ts';
 import { type ChallengeDnsZone, type Inventory, isExpired, uploadFor } from './inventory.ts';
 import { baseNameOf, isPublicName, isWildcard, wildcardOf } from './names.ts';
+import { namesLosingTrust } from './successors.ts';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -17,6 +19,12 @@ const BACK_OFF_MAX_MS = 6 * HOUR_MS;
 const RETRY_AFTER_MAX_MS = 7 * DAY_MS;
 /** A name with an upload, or with a wildcard whose renewal fails, is ordered only this long before that certificate expires. */
 const HANDOVER_MS = 7 * DAY_MS;
+
+/** Clients that copy the CA get at least this long. */
+const AUTHORITY_RENEWAL_MS = 20 * 365 * DAY_MS;
+
+export const isAuthorityDue = ({ notAfter }: AuthorityRecord, nowMs: number): boolean =>
+  Date.parse(notAfter) - nowMs < AUTHORITY_RENEWAL_MS;
 
 /** Returns the time at two thirds of a certificate's lifetime. It is at least an hour after issuance, whatever dates the server set. */
 export function renewAtMs({ notBefore, notAfter, issuedAt }: IssuedRecord): number {
@@ -108,14 +116,16 @@ export function nextAttempt(inventory: Inventory, name: string, acme: AcmeRecord
 
 /**
  * Returns a name's keys to delete. A certificate that is no longer renewed is kept until it expires, which is normally at least a third
- * of its lifetime later. Nothing of value is deleted, so this is safe even if `names` is incomplete.
+ * of its lifetime later. Nothing of value is deleted, so this is safe even if `names` is incomplete. An expired ACME certificate stays while
+ * nothing trusted has taken its place, because it is the record of that problem.
  */
 export function obsoleteKeys(inventory: Inventory, name: string): string[] {
   const { view, names, nowMs } = inventory;
   const isRenewed = { acme: usesAcme(inventory, name), 'mesh-ca': names.has(name) };
   const keys = (['acme', 'mesh-ca'] as const).flatMap((source) => {
     const issued = view.get(issuedRecords.key(source, name));
-    return issued && isExpired(issued, nowMs) && !isRenewed[source] ? issuedRecords.key(source, name) : [];
+    if (issued === undefined || !isExpired(issued, nowMs) || isRenewed[source]) return [];
+    return source === 'acme' && namesLosingTrust(inventory, issued).length > 0 ? [] : issuedRecords.key(source, name);
   });
   // Removing a route and adding it again must not reset the back-off.
   const order = view.get(orderRecords.key(name));

@@ -100,7 +100,11 @@ const columns = (): readonly Column<ListedAccessToken>[] => [
   { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
   {
     label: userText('expires'),
-    cell: ({ expiresAt }) => (expiresAt === undefined ? userText('never') : formatDateTime(expiresAt, language.value)),
+    cell: ({ expiresAt, isExpired }) => (
+      <TwoLines detail={isExpired ? t('token.expired') : undefined}>
+        <span>{expiresAt === undefined ? userText('never') : formatDateTime(expiresAt, language.value)}</span>
+      </TwoLines>
+    ),
   },
   {
     label: t('column.actions'),

@@ -121,8 +121,8 @@ const columns = (): readonly Column<Certificate>[] => [
   {
     label: t('column.actions'),
     isActions: true,
-    cell: ({ name, source }) =>
-      source === 'uploaded' && (
+    cell: ({ name, source, renewAt }) =>
+      (source === 'uploaded' || (source === 'acme' && renewAt === undefined)) && (
         <DeleteButton
           deletes="certificate.delete"
           title={t('certificate.deleteTitle', { name })}

@@ -9,6 +9,7 @@ export const certificates: Record<keyof typeof english, string> = {
   'certificates.deleted': '已删除证书 {name}',
   'certificates.acme-retried': '重试失败的 ACME 申请',
   'certificates.authority-created': '已创建网格的证书颁发机构',
+  'certificates.authority-renewed': '网格的证书颁发机构已续期至 {notAfter}。密钥未变，因此客户端仍然信任它',
   'certificates.authority-conflict':
     '网络分区的两侧各创建了一个证书颁发机构。较早的 {winner} 取代了 {losers}。如果导出过较新的那个，请重新运行 `shoal cert ca`',
   'certificates.issued': '{issuer} 已为 {name} 签发证书，有效期至 {notAfter}',

@@ -18,6 +18,7 @@ export const users: Record<keyof typeof english, string> = {
   'users.token-revoked': '已吊销令牌或会话 {id}',
   'users.name-taken': '名称“{name}”已被使用。请换一个名称。',
   'users.not-found': '用户“{name}”不存在。',
+  'users.token-expired': '此令牌已于 {at} 过期。请以用户身份登录并创建新令牌：shoal token create NAME',
   'users.token-not-found': '令牌 {id} 不存在。',
   'users.invitation-not-found': '邀请 {id} 不存在。',
   'users.last-admin': '“{name}”是最后一名管理员。请先将其他用户设为管理员。',

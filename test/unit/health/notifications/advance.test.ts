@@ -186,3 +186,30 @@ it('neither ends nor begins an alert that a worse one includes', () => {
   ]);
   expect(new Channel().pass(600, included, dbDown).titles).toEqual(['app.down shop/db']);
 });
+
+it.each([
+  ['app.degraded', 'app.down'],
+  ['app.memory', 'app.out-of-memory'],
+  ['backup.low-space', 'backup.overdue'],
+  ['database.replica-missing', 'database.writes-wait'],
+  ['standby.degraded', 'standby.stale'],
+])('does not report %s as resolved when it becomes %s', (mild, worse) => {
+  const [before, after] = [ofApp(mild, 'shop', 'db'), ofApp(worse, 'shop', 'db')];
+  const channel = new Channel().pass(60, before).pass(600, after);
+  expect(channel.titles).toEqual([before.message, after.message]);
+  expect(channel.pass(200).titles.slice(2)).toEqual([`Resolved: ${before.message} (and 1 more)`]);
+
+  const elsewhere = new Channel().pass(60, before).pass(600, ofApp(worse, 'shop', 'web'));
+  expect(elsewhere.titles).toContain(`Resolved: ${before.message}`);
+});
+
+it.each([
+  [undefined, ['ci']],
+  ['red', ['ci']],
+  ['blue', []],
+])("gives the channel of %s the alert about a team's token: %j", (team, titles) => {
+  const channel = new Channel();
+  channel.situation = { team };
+  const token = { id: 'token.expiring/ci/1', kind: 'token.expiring', team: 'red', message: 'ci' };
+  expect(channel.pass(60, token).titles).toEqual(titles);
+});

@@ -3,6 +3,7 @@ import { isHostDown } from '../../../problems/core/causes.ts';
 import type { Incident } from '../../core/incidents.ts';
 import { clip, sizeBytesOf } from './queue.ts';
 import { isFailure, isVisible, partsOfApp, type Situation } from './situation.ts';
+import { hasWorsenedAmong } from './worse-kinds.ts';
 
 /** A condition must last this long to be reported. */
 const GRACE_MS = 30_000;
@@ -45,7 +46,10 @@ export function remember(
   return kept.sort((a, b) => Number(live.has(a.id)) - Number(live.has(b.id)) || a.atMs - b.atMs).slice(-PAST_LISTED);
 }
 
-function newAlert({ id, kind, message, at, stack, app, hostId }: Incident, situation: Situation): TrackedAlert {
+function newAlert(
+  { id, kind, message, at, stack, app, hostId, team: ownTeam }: Incident,
+  situation: Situation,
+): TrackedAlert {
   const incident = {
     id,
     kind,
@@ -55,7 +59,7 @@ function newAlert({ id, kind, message, at, stack, app, hostId }: Incident, situa
     ...(app && { app }),
     ...(hostId && { hostId }),
   };
-  const team = stack && situation.teamOf(stack, at);
+  const team = stack ? situation.teamOf(stack, at) : ownTeam;
   const alert = {
     incident,
     ...(team && { team }),
@@ -99,8 +103,10 @@ export function observe({ alerts: before, past }: DeliveryState, situation: Situ
   const lasting = new Set(situation.incidents.map(({ id }) => id));
   // A host that had shut down and is now lost is not back.
   const downHosts = new Set(incidents.filter(isHostDown).map(({ hostId }) => hostId));
+  const hasWorsened = hasWorsenedAmong(situation.incidents);
   const isPresent = ({ incident, host, state }: TrackedAlert) =>
     (state === 'sent' ? lasting : live).has(incident.id) ||
+    (state === 'sent' && hasWorsened(incident)) ||
     (host !== undefined && state === 'sent' && downHosts.has(incident.hostId));
   // An unsent message must not say that a host may be serving, once it is known to be lost.
   const isOutdated = (alert: TrackedAlert) =>

@@ -76,7 +76,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('idempotency', byRequest),
   ...each('deleted history', (path, fields) => accountOf(path.slice(0, -1).join('/'), fields)),
   // Only mesh admins and hosts add these.
-  ...each('settings removedusers quotas grants approvals usage problems', byAdmins),
+  ...each('settings removedusers quotas grants approvals usage problems outages', byAdmins),
   ...each('templatechunks machinepools machines machinepoolstates', byAdmins),
   ...each(
     'members evictions tokens hosts restarts moves features reachability subnets rejoins releases upgrades reboots',
@@ -85,9 +85,9 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('authorities uploadedcerts meshkeys sshhostkey allowlists networkexceptions', byAdmins),
   ...each('buckets bucketobjects dnschallenges dnschecks dnssyncs', byAdmins),
   ...each('backupstates backupdeletions meshbackups backupfiles', byAdmins),
-  // These are small, and there is one per user or route, or a fixed number.
+  // These are small, and there is one per user, token or route, or a fixed number.
   ...each('passwords certificates orders hiddenblobs floatingfailures cancellations', byAdmins),
-  ...each('secondfactors codeattempts usedrecoverycodes lastsignins sessionorigins', byAdmins),
+  ...each('secondfactors codeattempts usedrecoverycodes lastsignins sessionorigins tokenuses', byAdmins),
 ]);
 
 /** Returns the account of a record, or undefined if it belongs to the mesh. */
