@@ -38,7 +38,7 @@ export const OUTAGES_MAX = 64;
 
 /** The times during which no member was running, oldest first. It is written only while the bin has a stack. */
 export const outagesRecord = defineRecordKind({
-  name: 'outages',
+  name: 'bin/outages',
   schema: Type.Object({
     /** When a member was last known to run. */
     seenAt: Timestamp,

@@ -76,7 +76,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('idempotency', byRequest),
   ...each('deleted history', (path, fields) => accountOf(path.slice(0, -1).join('/'), fields)),
   // Only mesh admins and hosts add these.
-  ...each('settings removedusers quotas grants approvals usage problems outages', byAdmins),
+  ...each('settings removedusers quotas grants approvals usage problems bin', byAdmins),
   ...each('templatechunks machinepools machines machinepoolstates', byAdmins),
   ...each(
     'members evictions tokens hosts restarts moves features reachability subnets rejoins releases upgrades reboots',
