@@ -23,7 +23,7 @@ it('warns once about what expires, keeps the bin, and renews the CA, on hosts th
   cleanup.defer(() => void vi.unstubAllEnvs());
 
   async function sh(line: string, isSuccess = true): Promise<string> {
-    const script = `cd ${folder} && export XDG_CONFIG_HOME=${folder} && ${line}`;
+    const script = `cd ${folder} && export XDG_CONFIG_HOME=${folder}/config && ${line}`;
     const { exitCode, out, err } = await runInCluster(cluster, 'h1', ['sh', '-c', script]);
     expect(exitCode === 0, `${line}\n${out}${err}`).toBe(isSuccess);
     return out + err;
