@@ -1,9 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { AccessTokenRecord } from '../../../protocol/schemas/foundation/user.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { MeshServices } from '../mesh/index.ts';
 import { hashOf, unverifiedIssueTimeMs } from './api-token.ts';
 import { sshKeyActor, sshKeyIdOf } from './core/ssh-key-actor.ts';
 import { accessTokenIdOf, idOfHash, isExpired, tokenActor } from './core/token-actor.ts';
@@ -21,11 +23,12 @@ export type Holder = Pick<Actor, 'id' | 'revision'>;
 export interface CredentialsDeps {
   readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
   readonly clock: Clock;
+  readonly mesh: Pick<MeshServices['mesh'], 'mayLackDeletions'>;
   /** Is told about each token that has authenticated a request, or that would have if it had not expired. */
   readonly onUse?: (token: AccessTokenRecord) => void;
 }
 
-/** Checks API tokens. */
+/** Checks API tokens and SSH keys. A member that has been away for long accepts none until it has caught up. */
 export class Credentials {
   readonly #deps: CredentialsDeps;
   /** The client address of each request that waits for its token. */
@@ -35,8 +38,9 @@ export class Credentials {
     this.#deps = deps;
   }
 
-  /** Returns the actor of a token. Only hashes are compared, so the timing reveals nothing about a secret. */
+  /** Returns the actor of a token. @throws ShoalError not-ready while this member may not know that it was revoked */
   authenticate(token: string): Actor | undefined {
+    if (this.#deps.mesh.mayLackDeletions()) throw new ShoalError('not-ready', msg('catalog.was-away'));
     const { catalog, clock, onUse } = this.#deps;
     const record = this.#recordOf(token);
     if (record === undefined) return undefined;
@@ -54,20 +58,36 @@ export class Credentials {
       : undefined;
   }
 
+  /** Returns the actor of an SSH key. */
+  authenticateKey(id: string): Actor | undefined {
+    const { catalog, clock, mesh } = this.#deps;
+    return mesh.mayLackDeletions() ? undefined : sshKeyActor(catalogViewOf(catalog), id, clock.nowMs());
+  }
+
+  /** Returns what the catalog says about a token. That does not count as a use. */
+  lookUp(token: string): Actor | undefined {
+    const { catalog, clock } = this.#deps;
+    const record = this.#recordOf(token);
+    return record && tokenActor(catalogViewOf(catalog), record, clock.nowMs());
+  }
+
+  /** Only hashes are compared, so the timing reveals nothing about a secret. */
   #recordOf(token: string): AccessTokenRecord | undefined {
     const offered = hashOf(token).toString('hex');
     const record = this.#deps.catalog.get(accessTokenRecords.key(idOfHash(offered)))?.value;
     return record?.secretHash === offered ? record : undefined;
   }
 
-  /** Works like `authenticate`, but waits up to 3 s for a token that another member has just issued. */
+  /** Works like `authenticate`, but waits up to 3 s for a token that another member has just issued, or for this one to catch up. */
   async authenticateWhenKnown(token: string, address = ''): Promise<Actor | undefined> {
-    const { catalog, clock } = this.#deps;
+    const { catalog, clock, mesh } = this.#deps;
     const isNew = Math.abs(clock.nowMs() - unverifiedIssueTimeMs(token)) < NEW_TOKEN_MS;
-    if (!isNew || !this.#canWait(address)) return this.authenticate(token);
-    const key = accessTokenRecords.key(idOfHash(hashOf(token).toString('hex')));
+    const isUnknown = () =>
+      catalog.record(accessTokenRecords.key(idOfHash(hashOf(token).toString('hex')))) === undefined;
+    const mustWait = () => mesh.mayLackDeletions() || (isNew && isUnknown());
+    if (!mustWait() || !this.#canWait(address)) return this.authenticate(token);
     this.#waiting.push(address);
-    for (let waitedMs = 0; waitedMs < WAIT_MS && catalog.record(key) === undefined; waitedMs += WAIT_STEP_MS) {
+    for (let waitedMs = 0; waitedMs < WAIT_MS && mustWait(); waitedMs += WAIT_STEP_MS) {
       await new Promise<void>((resolve) => clock.after(WAIT_STEP_MS, resolve));
     }
     this.#waiting.splice(this.#waiting.indexOf(address), 1);

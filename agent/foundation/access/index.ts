@@ -1,11 +1,10 @@
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
-import type { Clock } from '../lib/clock.ts';
 import type { WithExtensions } from '../lib/extensions.ts';
 import type { Log } from '../lib/log.ts';
 import { AccessControl } from './access-control.ts';
 import type { AccessApi } from './api.ts';
-import { Credentials } from './credentials.ts';
+import { Credentials, type CredentialsDeps } from './credentials.ts';
 import { canAcquire } from './extension-points.ts';
 import { recordTokenUses } from './record-token-uses.ts';
 import { membershipRecords, ownerRecords, teamRecords } from './records.ts';
@@ -14,11 +13,11 @@ export const accessModule = { records: [teamRecords, membershipRecords, ownerRec
 
 /** Creates the service that checks API tokens. */
 export function createAccessModule(
-  deps: CatalogServices & WithExtensions & { readonly clock: Clock; readonly log: Log },
+  deps: CatalogServices & WithExtensions & Omit<CredentialsDeps, 'catalog' | 'onUse'> & { readonly log: Log },
 ) {
-  const { catalog, clock, extensions } = deps;
+  const { catalog, extensions } = deps;
   const access = new AccessControl(catalogViewOf(catalog), (...request) => extensions.one(canAcquire)(...request));
-  const credentials = new Credentials({ catalog, clock, onUse: recordTokenUses(deps) });
+  const credentials = new Credentials({ ...deps, onUse: recordTokenUses(deps) });
   const api: AccessApi = {
     access,
     authenticate: (token, address) => credentials.authenticateWhenKnown(token, address),
