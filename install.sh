@@ -19,7 +19,7 @@ readonly SETTINGS='SHOAL_NAME SHOAL_ADVERTISE SHOAL_PEERS SHOAL_API_LISTEN SHOAL
 help() {
   cat <<'HELP'
 usage: sh install.sh [install|upgrade] [--join] [--advertise ADDRESS] [--name NAME] [--network-range CIDR] [--dry-run]
-       sh install.sh uninstall [--purge] [--yes] [--dry-run]
+       sh install.sh uninstall [--purge [--force]] [--yes] [--dry-run]
 
 Commands:
   install              Create a new mesh on this machine, or join an existing one with --join.
@@ -43,6 +43,7 @@ Options:
                        Default: the mesh's pinned key, or else the key in this release
   --allow-unverified   Accept a release that this key has not signed
   --purge              With uninstall: also remove Shoal's containers, network, firewall rules and data. Volumes are kept
+  --force              With --purge: also if this host is still a member of a mesh with other members
   --yes                With uninstall: do not ask for confirmation
   --dry-run            Print the changes without making them
 
@@ -130,7 +131,7 @@ once() { # NAME VALUE
 }
 
 parse() {
-  ACTION=install JOIN=no REJOIN=no RESTORE='' BACKUP='' RELEASE_KEY='' ALLOW_UNVERIFIED=no PURGE=no YES=no DRY_RUN=no GIVEN=''
+  ACTION=install JOIN=no REJOIN=no RESTORE='' BACKUP='' RELEASE_KEY='' ALLOW_UNVERIFIED=no PURGE=no FORCE=no YES=no DRY_RUN=no GIVEN=''
   while [ $# -gt 0 ]; do
     case $1 in --*=*) once "${1%%=*}" "${1#*=}" ;; esac
     case $1 in
@@ -142,6 +143,7 @@ parse() {
       --release-key=?*) RELEASE_KEY=${1#*=} ;;
       --allow-unverified) ALLOW_UNVERIFIED=yes ;;
       --purge) PURGE=yes ;;
+      --force) FORCE=yes ;;
       --yes | -y) YES=yes ;;
       --dry-run) DRY_RUN=yes ;;
       --advertise=*) SHOAL_ADVERTISE=${1#*=} ;;
@@ -173,6 +175,7 @@ parse() {
   [ -z "$RELEASE_KEY" ] || [ "$JOIN$REJOIN$RESTORE" = nono ] || usage_error '--release-key cannot be used with --join, --rejoin or --restore: the mesh has its own key'
   case ${BACKUP:+$RESTORE:} in '' | s3:* | sftp:*) ;; *) usage_error '--backup needs --restore with the address of an off-site target' ;; esac
   [ "$PURGE" = no ] || [ "$ACTION" = uninstall ] || usage_error '--purge can only be used with uninstall'
+  [ "$FORCE" = no ] || [ "$PURGE" = yes ] || usage_error '--force can only be used with uninstall --purge'
   [ "$JOIN" = no ] || [ -z "${SHOAL_NETWORK_RANGE:-}" ] || usage_error '--network-range cannot be used with --join: the first host sets the range'
 }
 

@@ -560,6 +560,7 @@ export const en = {
   'host.open': 'Open host',
   'host.remove': 'Remove host',
   'host.removeDescription': 'The host is drained and will be permanently removed from the mesh.',
+  'host.removeForce': 'Force the removal, and lose the volumes, backups and images that only this host has',
   'host.removeForced':
     "The host is permanently removed from the mesh. Its containers are lost, and are rescheduled according to each app's settings.",
   'host.removeTitle': 'Remove {name} from the mesh?',

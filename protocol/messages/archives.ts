@@ -3,6 +3,10 @@ export const archives = {
   'archives.seed-not-found': 'The uploaded directory {id} does not exist in stack "{stack}". Deploy the stack again.',
   'archives.seed-conflict':
     'nothing was copied to volume {volume}, because the app has changed: {names}. To replace them with your files, name the directory in shoal stack deploy --overwrite',
+  'archives.last-backups': 'Backups of {names}. {advice}',
+  'archives.last-mesh-backups': 'Backups of the mesh: {names}. {advice}',
+  'archives.last-log': 'Archived log files of {names}. {advice}',
+  'archives.last-seeds': 'Uploaded directories of {names}. {advice}',
   'archives.seed-in-use': 'The uploaded directory {id} is being copied. Wait for the deploy or cancel it.',
   'archives.too-many-seeds': 'A stack can have at most {max} uploaded directories. Unused ones expire after a day.',
   'archives.stack-not-empty': 'Stack "{stack}" still has {count} uploaded {count|directory|directories}.',

@@ -22,8 +22,10 @@ export const hosts = {
   'hosts.too-many-labels': 'The host would have {count} labels, but the limit is {max}. Remove some labels.',
   'hosts.not-drained':
     'Host "{host}" is not drained. Drain it first. A forced removal loses its containers and all data in its volumes.',
-  'hosts.images-not-copied':
-    '{host} has the only copy of {size} of image data, which is still being copied to other hosts. Wait for the copy to finish, or force the removal and lose that data.',
+  'hosts.has-last-copies':
+    'Host "{host}" was not removed, because it has the last copy of this data. A forced removal loses it.',
+  'hosts.names': '{names}',
+  'hosts.names-and-more': '{names} and {count} more',
   'hosts.already-evicted': 'Host "{host}" was evicted, which cannot be undone. It can rejoin only as a new host.',
   'hosts.last-member':
     'Cannot remove host "{host}" because it is the last member of the mesh. Uninstall its agent instead.',

@@ -29,6 +29,12 @@ export const images = {
   'images.tag-not-found': 'Repository "{repository}" has no tag "{tag}".',
   'images.repository-not-found': 'Repository "{repository}" does not exist.',
   'images.uplink-failed': 'This worker could not download {digest} from a member: {reason}',
+  'images.last-copies': 'Pushed images of {names}. {advice}',
+  'images.last-replicas': 'Copy them to other hosts with: shoal host drain {host} --wait',
+  'images.last-replicas-moving':
+    'They are being copied from {host}, so try again later. That needs a member that is up, is not drained, and has disk space.',
+  'images.last-replicas-unreachable':
+    '{host} does not respond, and no other host has all of their data. Start it, and wait until they are copied.',
   'images.no-uplink': 'This worker has no connection to a member. Check its network.',
   'images.host-is-worker':
     '{name} is a worker, which gets only the images of its replicas and cleans up by itself. Name only full members.',

@@ -139,6 +139,14 @@ export const volumes = {
   'volumes.not-healthy':
     'The volume is now on {host}, and its old copy is kept, but its app did not become healthy there: {reason}',
   'volumes.interrupted': 'The agent on {host} restarted during the operation. The volume is unchanged. Try again.',
+  'volumes.last-current':
+    'Volumes: {names}. Move them while the host is up, with: shoal host drain {host} --move-volumes --wait',
+  'volumes.last-global':
+    'Volumes of global apps, which cannot move: {names}. Save what you need with shoal volume export. After the drain of {host}, delete each with: shoal volume rm VOLUME',
+  'volumes.last-old':
+    'Old copies of {names}, which do not expire. Delete each with shoal volume rm --old-copy, or keep it with shoal volume create --from-old-copy and drain {host} again.',
+  'volumes.last-fallback':
+    'Standbys or old copies of {names}, whose current data is unavailable. Recover each before you remove {host}. For the choices, run: shoal volume show VOLUME',
   'volumes.drain-no-target': 'no other host may hold volume {volume}. Add a host on which its app may run',
   'volumes.drain-failed': 'the move of volume {volume} failed: {reason}',
   'volumes.removal-replaced': 'its volume was moved, restored or deleted',

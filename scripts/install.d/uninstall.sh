@@ -4,6 +4,7 @@
 
 uninstall_all() {
   [ "$(id -u)" = 0 ] || die 'install.sh must run as root' "sudo sh $0 uninstall"
+  [ "$PURGE" = no ] || [ "$FORCE" = yes ] || refuse_member
   if [ "$YES" = no ] && [ "$DRY_RUN" = no ]; then
     note "This removes Shoal from this machine$([ "$PURGE" = no ] || echo ', with its containers and data')."
     [ -t 0 ] || die 'cannot ask for confirmation without a terminal' 'run it again with --yes'
@@ -33,6 +34,17 @@ uninstall_all() {
     say "containers keep running$(! has_network || echo ', but without DNS, routes and traffic between hosts')."
     say "Data stays in $STATE and settings in $ETC: install.sh reuses them, and --purge removes them"
   fi
+}
+
+# A purge deletes this host's copies of backups and images, and only `shoal host rm` checks that the mesh has others.
+# An agent that is down cannot be asked. The header x-shoal-view ends with the number of members.
+refuse_member() {
+  response=$(socket_get "$STATE/api.sock" /livez | tr -d '\r')
+  case $response in *x-shoal-removed:*) return 0 ;; esac
+  members=$(printf '%s\n' "$response" | sed -n 's|^x-shoal-view: .*/||p')
+  [ "${members:-0}" -gt 1 ] || return 0
+  die 'this host is still a member of a mesh, and may have the last copy of a volume, a backup or an image' \
+    'shoal host drain NAME --move-volumes --wait, then shoal host rm NAME. To give up the whole mesh, add --force'
 }
 
 purge() {

@@ -35,7 +35,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'data/links': 'core/clients core/links',
   'data/forks': 'core/app-settings core/copy-volumes core/forks core/leftovers core/links copy-definition',
   'foundation/hosts': `send-to-all-hosts controller-health problems check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
-    uplink-candidates token-issuer core/admission core/clusters core/constraints core/host-abilities core/hosts core/members core/placed-container
+    uplink-candidates token-issuer core/admission core/clusters core/constraints core/host-abilities core/hosts core/members core/name-some core/placed-container
     core/outside-pause core/path-between core/trusted-network core/join-labels core/trusted-record core/worker-rules routes/token-command`,
   'foundation/http': `auth command define-routes event-stream list-changes pages permission resolve-time route-context schemas typed upload
     validation-error`,

@@ -302,7 +302,10 @@ export class MemoryMesh {
       tokenId,
       secret,
       name,
-      addresses: [`/memory/${name}`],
+      addresses: [
+        `/memory/${name}`,
+        ...(this.#options.hasPublicAddresses ? [`/ip4/203.0.113.${number}/tcp/7421`] : []),
+      ],
       protocolVersion: PROTOCOL_VERSION,
       agentVersion: this.#options.agentVersion,
       features: FEATURES,

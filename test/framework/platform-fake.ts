@@ -109,6 +109,8 @@ export class FakePlatform implements Platform {
   readonly hostName: string = 'h1';
   readonly meshId = 'mesh-1' as MeshId;
   readonly agentVersion = '0.0.0-test';
+  readonly alternatives = () => [];
+  readonly requireNoLastCopies = async () => {};
   readonly world: World = worldWithRobots();
   readonly access = new AccessControl(this.world);
   readonly resources: Platform['resources'] = {

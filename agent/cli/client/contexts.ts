@@ -108,12 +108,30 @@ export async function saveLogin(env: Env, name: string, { urls, token, ca }: Log
   const { contexts } = await readContexts(env);
   if (ca !== undefined) writePrivate(caFile, ca);
   const context = {
-    api: urls.map(({ href }) => href.replace(/\/$/, '')),
+    api: urls.map(addressOf),
     tokenFile: saveToken(env, name, token),
     ...(ca === undefined ? {} : { caFile }),
   };
   await writeContexts(env, { current: name, contexts: { ...contexts, [name]: context } });
   return context;
+}
+
+const addressOf = ({ href }: URL): string => href.replace(/\/$/, '');
+
+/** Replaces the addresses of a context, unless it has been removed or leads to another mesh since it had those in `before`. */
+export async function saveAddresses(
+  env: Env,
+  name: string,
+  before: readonly string[],
+  urls: readonly URL[],
+): Promise<void> {
+  const known = await readContexts(env);
+  const context = known.contexts[name];
+  if (!context?.api.some((address) => before.includes(address))) return;
+  await writeContexts(env, {
+    ...known,
+    contexts: { ...known.contexts, [name]: { ...context, api: urls.map(addressOf) } },
+  });
 }
 
 /** Atomically writes a file that only its owner can read. */

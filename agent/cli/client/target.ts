@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { systemReason } from '../local-file.ts';
-import { type Context, type Contexts, contextNotFound, readContexts } from './contexts.ts';
+import { type Context, type Contexts, contextNotFound, readContexts, saveAddresses } from './contexts.ts';
 import { hasLocalMesh, type LocalAgent, localAgent } from './local-agent.ts';
 
 /** The API addresses to try, in order, and the token to send. */
@@ -13,6 +13,8 @@ export interface Target {
   readonly ca?: string | undefined;
   /** Where the addresses came from, for `shoal doctor` and error messages. */
   readonly source: string;
+  /** Stores new addresses. Present if they came from a context with a pinned CA. */
+  readonly saveUrls?: (urls: readonly URL[]) => Promise<void>;
 }
 
 export interface TargetFlags {
@@ -21,7 +23,7 @@ export interface TargetFlags {
   readonly tokenFile?: string;
 }
 
-const ADDRESSES_MAX = 32;
+export const ADDRESSES_MAX = 32;
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -35,11 +37,13 @@ export async function resolveTarget(flags: TargetFlags, env: Env): Promise<Targe
   const local = localAgent(env);
   const urls = parseApiUrls(addresses?.split(',') ?? chosen?.context.api ?? [local.url]);
   const givenFile = tokenFile ?? chosen?.context.tokenFile;
+  const canFollow = addresses === undefined && chosen?.context.caFile !== undefined;
   return {
     urls,
     token: givenFile === undefined ? readRootToken(local, urls) : readToken(givenFile),
     ca: readCa(chosen?.context.caFile),
     source: describeSource(addresses, chosen?.name),
+    ...(canFollow && { saveUrls: (found) => saveAddresses(env, chosen.name, chosen.context.api, found) }),
   };
 }
 

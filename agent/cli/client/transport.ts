@@ -4,13 +4,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientOptions, WebSocket } from 'ws';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { decodeWarnings, WARNINGS_HEADER } from '../../../protocol/foundation/command-warnings.ts';
+import { ALTERNATIVES_HEADER, REMOVED_HEADER } from '../../../protocol/foundation/member-headers.ts';
 import { problemOf } from '../../../protocol/foundation/problem.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import { ApiError, CliError } from '../cli-error.ts';
 import type { LoadListings } from '../listing.ts';
+import { systemReason } from '../local-file.ts';
 import type { LocalAgent } from './local-agent.ts';
 import { lookupOf } from './lookup-of.ts';
+import { MemberAddresses } from './member-addresses.ts';
 import { readProblem } from './read-problem.ts';
 import type { Upload } from './send-request.ts';
 import { NotConnectedError, readBody, sendRequest } from './send-request.ts';
@@ -74,13 +77,13 @@ async function listHint(problem: Problem, path: string, loadListings: LoadListin
 export class Transport {
   readonly target: Target;
   readonly #options: TransportOptions;
-  /** The index of the address to try first, which is the one that responded last. */
-  #current = 0;
+  readonly #addresses: MemberAddresses;
   #hasWarned = false;
 
   constructor(target: Target, options: TransportOptions) {
     this.target = target;
     this.#options = options;
+    this.#addresses = new MemberAddresses(target);
   }
 
   /**
@@ -90,20 +93,16 @@ export class Transport {
    * @throws ApiError for an error response, or CliError with exit code 5 if no member responds
    */
   async send(request: Request, isSafeToRetry: boolean): Promise<IncomingMessage> {
-    const { urls } = this.target;
+    const addresses = this.#addresses;
     const reasons = new Map<string, string>();
     let notReady: ApiError | undefined;
     let unconfirmed: ApiError | undefined;
-    for (let attempt = 0; attempt < urls.length * ROUNDS; attempt++) {
-      const index = this.#current % urls.length;
-      const url = urls[index];
-      if (url === undefined) break;
-      if (attempt > 0 && attempt % urls.length === 0) await this.#backOff(attempt / urls.length);
+    for (let attempt = 0; attempt < addresses.all.length * ROUNDS; attempt++) {
+      const round = attempt / addresses.all.length;
+      if (attempt > 0 && Number.isInteger(round)) await this.#backOff(round);
+      const url = this.member();
       try {
-        const response = await this.#attempt(url, request);
-        this.#warnOfSingleCopy(response);
-        for (const { detail } of decodeWarnings(response.headers[WARNINGS_HEADER]?.toString()))
-          this.#options.warn(detail);
+        const response = await this.#sendTo(url, request);
         if ((response.statusCode ?? 0) < 400) return response;
         const error = await this.errorOf(await readProblem(response, BODY_MAX_BYTES), request.path);
         const { code } = error.problem;
@@ -116,11 +115,31 @@ export class Transport {
         if (!isSafeToRetry && !(error instanceof NotConnectedError)) throw outcomeUnknown(url, error);
         reasons.set(this.endpointOf(url), connectionReason(error));
       }
-      this.#current = index + 1;
+      addresses.failed(url);
     }
     if (unconfirmed !== undefined) throw unconfirmed;
     if (notReady !== undefined && reasons.size === 1) throw notReady;
     throw unreachable(reasons, this.target);
+  }
+
+  /** Sends a request to one member, and handles the headers of its response. @throws NotConnectedError if it has left the mesh */
+  async #sendTo(url: URL, request: Request): Promise<IncomingMessage> {
+    const response = await this.#attempt(url, request);
+    const { headers, statusCode = 0 } = response;
+    this.#addresses.learn(url, headers[ALTERNATIVES_HEADER]?.toString());
+    const hadNoEffect = request.method === 'GET' || (statusCode >= 400 && statusCode < 500);
+    if (headers[REMOVED_HEADER] !== undefined && hadNoEffect && this.#addresses.all.length > 1) {
+      response.destroy();
+      throw new NotConnectedError(new Error('this host was removed from the mesh'));
+    }
+    await this.#addresses
+      .responded(url)
+      .catch((error: unknown) =>
+        this.#options.warn(`cannot save the addresses of ${this.target.source}: ${systemReason(error)}`),
+      );
+    this.#warnOfSingleCopy(response);
+    for (const { detail } of decodeWarnings(headers[WARNINGS_HEADER]?.toString())) this.#options.warn(detail);
+    return response;
   }
 
   /** Converts the problem that a request to `path` returned into an error with a next step. */
@@ -130,8 +149,7 @@ export class Transport {
 
   /** Returns the address of the member that responded last. */
   member(): URL {
-    const { urls } = this.target;
-    const member = urls[this.#current % urls.length];
+    const [member] = this.#addresses.all;
     if (member === undefined) throw new CliError(exitCodes.unreachable, 'no API address is configured');
     return member;
   }
@@ -177,7 +195,7 @@ export class Transport {
         signal: AbortSignal.any([signal, deadline.signal]),
         ca: this.target.ca,
         socketPath: this.#options.socketPathOf(member),
-        connectTimeoutMs: Math.min(requestTimeoutMs, this.target.urls.length > 1 ? 2_000 : 10_000),
+        connectTimeoutMs: Math.min(requestTimeoutMs, this.#addresses.all.length > 1 ? 2_000 : 10_000),
       });
       trace(`${method} ${url.href} -> ${response.statusCode}`);
       if (isStream) clearTimeout(timer);

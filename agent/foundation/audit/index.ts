@@ -55,7 +55,7 @@ export function createAuditModule(base: AuditModuleDeps) {
     onWritten: () => replicator.controller.wake(base.hostId),
   });
   hostChanges.liveness.on((hostId) => replicator.recheck(hostId));
-  hostChanges.members.on(() => replicator.controller.wakeAll());
+  for (const change of [hostChanges.members, hostChanges.status]) change.on(() => replicator.controller.wakeAll());
   base.joinAttempts.on(({ tokenId, name, hostId, source, code }) => {
     const attempt = { action: 'joinHost', source, target: name, details: [`token=${tokenId}`, `id=${hostId}`], code };
     if (code === undefined) audit.record({ ...attempt, actor: tokenId, result: 'succeeded' });

@@ -16,7 +16,7 @@ export interface SegmentReplicatorDeps {
   readonly calls: Calls;
   readonly hostId: HostId;
   readonly segments: SegmentStore;
-  readonly view: Pick<MeshView, 'aliveIds'>;
+  readonly view: Pick<MeshView, 'aliveIds' | 'preferStaying'>;
   readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
@@ -61,7 +61,9 @@ export class SegmentReplicator {
     const newestFirst = segments.segments
       .filter((file) => file.origin === origin)
       .sort((a, b) => b.startMs - a.startMs);
-    const candidates = view.aliveIds().filter((id) => id !== origin);
+    const others = view.aliveIds().filter((id) => id !== origin);
+    // Drained hosts may be removed together, sooner than they could pass their copies on.
+    const candidates = view.preferStaying(others, COPIES);
     const transfers = rank(`audit/${origin}`, candidates, COPIES).map(async (target) => {
       for (const file of newestFirst) if (target !== hostId) await this.#send(file, target, signal);
     });

@@ -1,3 +1,4 @@
+import type { HostId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { Cluster } from '../../../protocol/schemas/foundation/cluster.ts';
 import type { ControllerCheck } from '../../../protocol/schemas/foundation/controller-failure.ts';
@@ -23,6 +24,8 @@ export interface HostsApi extends ServingMember {
   checkControllers(): Promise<ControllerCheck[]>;
   hosts(): readonly Host[];
   host(idOrName: string): Host | undefined;
+  /** Checks that the mesh loses no data with a host. @throws ShoalError conflict */
+  requireNoLastCopies(hostId: HostId, signal: AbortSignal): Promise<void>;
   members(): readonly Member[];
   clusters(): readonly Revisioned<Cluster>[];
   tokens(): readonly Token[];

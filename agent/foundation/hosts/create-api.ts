@@ -1,10 +1,13 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
+import { ALTERNATIVES_MAX } from '../../../protocol/foundation/member-headers.ts';
 import type { HostId, MeshId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Member } from '../../../protocol/schemas/foundation/host.ts';
 import type { MemberRecord } from '../../../protocol/schemas/foundation/member.ts';
 import { revisioned } from '../catalog/api.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import type { WithExtensions } from '../lib/extensions.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import type { HostsApi } from './api.ts';
 import { hostHealthOf } from './core/host-health.ts';
@@ -15,8 +18,9 @@ import { hostItem } from './host-item.ts';
 import type { HostView, MeshView } from './mesh-view.ts';
 import { Readiness } from './readiness.ts';
 import { clusterRecords, memberRecords, tokenRecords } from './records.ts';
+import { requireNoLastCopies } from './require-no-last-copies.ts';
 
-export interface HostsApiDeps {
+export interface HostsApiDeps extends WithExtensions {
   readonly features: FeatureGate;
   readonly hostId: HostId;
   /** The name of this host. */
@@ -64,6 +68,8 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
       ...pauseFields(),
       catalogFullness: Math.floor(deps.catalog.fullness() * 100) / 100,
     }),
+    alternatives: () => alternativesTo(view, hostId),
+    requireNoLastCopies: (id, signal) => requireNoLastCopies(deps, id, signal),
     hosts: () => view.hosts().map((host) => itemOf(host)),
     host(idOrName) {
       const host = view.hosts().find((each) => each.hostId === idOrName || each.name === idOrName);
@@ -96,6 +102,17 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
       throw new ShoalError('not-ready', msg('hosts.view-incomplete', { host: name }));
     },
   };
+}
+
+/** A removed host sees all others as dead, so it names them anyway. */
+function alternativesTo(view: MeshView, hostId: HostId): string[] {
+  if (view.host(hostId)?.cordoned === false) return [];
+  return view
+    .members()
+    .filter((other) => !other.cordoned && !view.isBehindNat(other.hostId))
+    .toSorted((a, b) => Number(isAlive(b.status)) - Number(isAlive(a.status)))
+    .flatMap((other) => view.apiAddressOf(other.hostId) ?? [])
+    .slice(0, ALTERNATIVES_MAX);
 }
 
 function memberItem(view: MeshView, { name, joinedAt, joinedWith, ...member }: MemberRecord): Member {

@@ -78,3 +78,11 @@ export const timedProblemCheck = definePoint<ProblemCheck>({
   name: 'hosts.timedProblemCheck',
   description: 'Finds problems that time alone can start, such as an overdue backup, and so also runs in an idle mesh',
 });
+
+/** Returns one message for each kind of data that the mesh would lose with a host. It names the data, and says how to keep it. */
+export type LastCopies = (hostId: HostId, signal: AbortSignal) => Promise<readonly Message[]>;
+
+export const lastCopies = definePoint<LastCopies>({
+  name: 'hosts.lastCopies',
+  description: 'Finds the data that only one host has, which prevents the removal of that host unless it is forced',
+});

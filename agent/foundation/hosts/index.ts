@@ -1,10 +1,6 @@
-import { ShoalError } from '../../../protocol/errors.ts';
 import { FEATURES } from '../../../protocol/foundation/features.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { msg } from '../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { commandKinds } from '../../../protocol/schemas/commands.ts';
-import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
 import { commandCheck, commandHandler, extraWrites } from '../catalog/extension-points.ts';
@@ -126,8 +122,8 @@ export function createHostsModule(base: HostsModuleDeps) {
     problemCheck: (state) => findHostProblems(state, catalog.fullness()),
     featuresSupported: (command) => features.checkCommand(command),
     createToken: (command, context) => tokens.create(command, context),
-    removeHost: (command, context) => {
-      checkNoImagesLeft(view, command);
+    removeHost: async (command, context) => {
+      if (command.force !== true) await api.requireNoLastCopies(command.hostId, context.signal);
       return runner.submit(command, context);
     },
     activateFeatures: (writes) => features.activationsFor(writes),
@@ -179,14 +175,3 @@ export function createHostsModule(base: HostsModuleDeps) {
 }
 
 export type HostsServices = ReturnType<typeof createHostsModule>['services'];
-
-/** Refuses to remove a host that has the only copy of some image data, which can happen if its drain reached the deadline. */
-function checkNoImagesLeft(view: MeshView, { hostId, force }: CommandOf<'host.remove'>): void {
-  const host = view.host(hostId);
-  const leftBytes = host?.record?.blobs?.leftBytes ?? 0;
-  if (force === true || host?.drainedAt === undefined || leftBytes === 0) return;
-  throw new ShoalError(
-    'conflict',
-    msg('hosts.images-not-copied', { host: host.name, size: formatBytesRoundedDown(leftBytes) }),
-  );
-}

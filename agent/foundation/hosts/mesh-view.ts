@@ -283,10 +283,20 @@ export class MeshView extends AddressView {
     };
   }
 
+  /** Checks whether a host is being drained, or has been drained and not uncordoned since. */
+  isDraining(hostId: HostId): boolean {
+    const host = this.host(hostId);
+    return host?.drainedBy !== undefined || host?.drainedAt !== undefined;
+  }
+
+  /** Returns those of these hosts that are not draining, or all of them if fewer than `count` are left. */
+  preferStaying(hostIds: readonly HostId[], count = 1): readonly HostId[] {
+    const staying = hostIds.filter((hostId) => !this.isDraining(hostId));
+    return staying.length < count ? hostIds : staying;
+  }
+
   #mustLeave(): MeshConditions['mustLeave'] {
     const moved = new Set<ContainerId>(this.#catalog.get(rebalanceRecord.key())?.value.moves);
-    // The end of a drain can reach this member before the removal of the host's last container does.
-    const isDrained = (host: HostView | undefined) => host?.drainedBy !== undefined || host?.drainedAt !== undefined;
     const isMisplaced = (hostId: HostId, id: ContainerId) => {
       const assignment = this.#catalog.get(assignmentRecords.key(hostId, id))?.value;
       return assignment !== undefined && !mayRunOn(catalogViewOf(this.#catalog), hostId, assignment);
@@ -295,7 +305,8 @@ export class MeshView extends AddressView {
       const host = this.host(hostId);
       return (
         moved.has(id) ||
-        isDrained(host) ||
+        // The end of a drain can reach this member before the removal of the host's last container does.
+        this.isDraining(hostId) ||
         isReservedForOther(host?.labels ?? {}, cluster) ||
         (host?.worker !== undefined && isMisplaced(hostId, id))
       );

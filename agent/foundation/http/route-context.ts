@@ -17,6 +17,8 @@ export interface ServingMember {
     readonly catalogFullness?: number;
     readonly pausedAt?: string;
   };
+  /** Returns the API addresses of some members that stay, if this one is cordoned or was removed. */
+  alternatives(): readonly string[];
 }
 
 /** What routes can use. `P` is the part of the platform that they need. */

@@ -4,6 +4,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import Fastify from 'fastify';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { isLoopbackHost } from '../../../protocol/foundation/localhost.ts';
+import { ALTERNATIVES_HEADER, REMOVED_HEADER } from '../../../protocol/foundation/member-headers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
@@ -82,6 +83,7 @@ export async function createServer<P extends ServerPlatform>(options: ServerOpti
   // After the WebSocket plugin's own hook, which arranges for a refused upgrade to be closed.
   app.addHook('onRequest', async (request) => checkOrigin(request));
   await registerAuth(app, platform);
+  offerAlternatives(app, platform);
   registerPermissions(app, policy);
   limitConnections(app);
   limitLargeBodies(app);
@@ -167,8 +169,17 @@ function attributeCalls(app: Api): void {
 
 /** Sets the headers that name the serving member and say how many members it sees alive. */
 function setMemberHeaders(platform: ServingMember, reply: FastifyReply): void {
-  const { alive, members } = platform.view();
+  const { alive, members, evicted } = platform.view();
   reply.header('x-shoal-host', platform.hostName).header('x-shoal-view', `${alive}/${members}`);
+  if (evicted) reply.header(REMOVED_HEADER, 'true');
+}
+
+/** Tells a client that has signed in where it finds the mesh after this member has left. */
+function offerAlternatives(app: Api, platform: ServingMember): void {
+  app.addHook('onRequest', async (request, reply) => {
+    const addresses = request.actor === undefined ? [] : platform.alternatives();
+    if (addresses.length > 0) reply.header(ALTERNATIVES_HEADER, addresses.join(','));
+  });
 }
 
 function checkUrl(request: FastifyRequest): void {

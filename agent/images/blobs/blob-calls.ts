@@ -101,6 +101,15 @@ export const touchCall = defineCall('images.touch', {
   timeoutMs: 2_000,
 });
 
+/** Asks a host which of these blobs it holds, and which of those are pinned. */
+export const heldCall = defineCall('images.held', {
+  request: Type.Object({ digests: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
+  response: Type.Object({
+    held: Type.Array(Type.Object({ digest: DigestSchema, isPinned: Type.Boolean() }), { maxItems: LOCATED_MAX }),
+  }),
+  timeoutMs: 5_000,
+});
+
 /** Asks a host for its blob downloads in progress. */
 export const transfersCall = defineCall('images.transfers', {
   request: NoFields,

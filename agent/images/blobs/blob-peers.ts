@@ -33,6 +33,7 @@ export interface BlobPeersDeps {
     | 'aliveIds'
     | 'memberIds'
     | 'isEvicted'
+    | 'isDraining'
     | 'abilitiesOf'
     | 'stewardOf'
     | 'isRelayed'
@@ -166,8 +167,7 @@ export class BlobPeers {
 
   /** Whether a host is being drained or has been drained. */
   isDraining(hostId: HostId): boolean {
-    const host = this.#deps.view.host(hostId);
-    return host?.drainedBy !== undefined || host?.drainedAt !== undefined;
+    return this.#deps.view.isDraining(hostId);
   }
 
   /** Returns the address of a member's piece server, or undefined until its host record has the port. */

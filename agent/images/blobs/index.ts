@@ -17,6 +17,7 @@ import { blobBucket, blobOrigin, blobReferences, keptBlobs, replicaRules, worker
 import { HeldTickets } from './held-tickets.ts';
 import { PrivateBlobs } from './private-blobs.ts';
 import { hiddenBlobRecords } from './records.ts';
+import { LastReplicas } from './replication/last-replicas.ts';
 import { LocalBlobIndex } from './replication/local-blob-index.ts';
 import { ReplicaReconciler } from './replication/replica-reconciler.ts';
 import { Replication } from './replication/replication.ts';
@@ -102,6 +103,7 @@ export function createBlobsModule(deps: BlobsModuleDeps) {
     services: {
       meshBlobs: { peers, localIndex, swarm, replication, replicas, usage, pieceArrived, onRemoved, heldTickets },
       privateBlobs,
+      lastReplicas: new LastReplicas({ ...common, localIndex, replication }),
     },
     metrics: transferCounters.map(([name, help, field]) =>
       counter(name, help, async () => (await blobs.stats())[field]),

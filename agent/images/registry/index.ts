@@ -3,7 +3,7 @@ import type { AuditServices } from '../../foundation/audit/index.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
-import { problemCheck } from '../../foundation/hosts/extension-points.ts';
+import { lastCopies, problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
@@ -16,6 +16,7 @@ import { blobBucket, blobOrigin, blobReferences, workerReadRule } from '../blobs
 import type { BlobsServices } from '../blobs/index.ts';
 import type { ImagesApi } from './api.ts';
 import { imageCommands } from './commands.ts';
+import { findLastImages } from './find-last-images.ts';
 import { collectOperation, preheatOperation, verifyOperation } from './image-operations.ts';
 import { Images, type ImagesDeps } from './images.ts';
 import { findImageProblems } from './problems.ts';
@@ -54,6 +55,7 @@ export const registryModule = {
   routes: [repositoryRoutes, imageRoutes, imageOperationRoutes, storageRoutes, namespaceRoutes],
   adds: {
     problemCheck,
+    lastCopies,
     preheat: operationKind('preheat'),
     verify: operationKind('verify'),
     collect: operationKind('collect'),
@@ -109,6 +111,7 @@ export function createRegistryModule(deps: RegistryModuleDeps) {
         state,
         images.replicator.list(() => true),
       ),
+    lastCopies: (hostId, signal) => findLastImages(deps, images.metadata, hostId, signal),
     preheat: preheatOperation,
     verify: verifyOperation,
     collect: collectOperation,

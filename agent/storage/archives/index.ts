@@ -1,6 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { defaultBackups } from '../../../protocol/schemas/data/backups/default-backups.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { lastCopies } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
 import { serveResource } from '../../foundation/resources/serve-resource.ts';
@@ -14,6 +16,7 @@ import { ArchiveReader, type ArchiveReaderDeps } from './archive-reader.ts';
 import { ArchiveSpace } from './archive-space.ts';
 import { ArchiveStore, type ArchiveStoreDeps } from './archive-store.ts';
 import { seedCommands } from './commands.ts';
+import { archiveUsesOf, describeLastArchives } from './core/last-archives.ts';
 import { backupRecords, fileListRecords, meshBackupRecords, seedRecords, walPieceRecords } from './records.ts';
 import { deleteStrayLists, type ReleaseFilesDeps, releaseFiles } from './release-files.ts';
 import { seedRoutes } from './routes.ts';
@@ -25,7 +28,13 @@ export const archivesModule = {
   resources: [serveResource(defaultBackups, { topics: ['volumes'] })],
   commands: seedCommands,
   routes: [seedRoutes],
-  adds: { keptBlobs, replicaRules, copySeed: operationKind('volume-seed'), stackHasNoSeeds: stackEmptyCheck },
+  adds: {
+    keptBlobs,
+    replicaRules,
+    lastCopies,
+    copySeed: operationKind('volume-seed'),
+    stackHasNoSeeds: stackEmptyCheck,
+  },
 };
 
 const copyTask = defineVolumeTask('seeds.copy', volumeSeed, ({ stack, input }) => [seedRecords.key(stack, input.seed)]);
@@ -48,6 +57,12 @@ export function createArchivesModule(deps: ArchivesModuleDeps) {
   const adds: Implementations<typeof archivesModule.adds> = {
     keptBlobs: () => space.kept(),
     replicaRules: space,
+    async lastCopies(hostId, signal) {
+      const uses = archiveUsesOf(catalogViewOf(deps.catalog));
+      const needed = uses.flatMap(({ blobs }) => blobs.map(({ digest }) => digest));
+      const { digests, advice } = await deps.lastReplicas.on(hostId, needed, signal);
+      return describeLastArchives(uses, digests, advice);
+    },
     copySeed: deps.defineVolumeOperation(volumeSeed, {
       plan: ({ volumes }) => [`seed-volume ${volumes[0]}`],
       run: ({ op, onHost }) => onHost(`seed-volume ${op.input.volumes[0]}`, copyTask),

@@ -4,7 +4,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { volumePlugins } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import { commandCheck, commandHandler, extraWrites } from '../../foundation/catalog/extension-points.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
-import { problemCheck } from '../../foundation/hosts/extension-points.ts';
+import { lastCopies, problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind, operationWarnings } from '../../foundation/operations/extension-points.ts';
 import type { HooksOf } from '../../foundation/resources/serve-resource.ts';
@@ -24,6 +24,7 @@ import { CopyReconciler } from './copy-reconciler.ts';
 import { createCopyRecorder } from './copy-recorder.ts';
 import { currentCopy } from './core/copies.ts';
 import { acknowledgeDeletions } from './core/deletions.ts';
+import { describeLastCopies } from './core/last-copies.ts';
 import { whyHeldBack } from './core/left-behind.ts';
 import { listVolumes, type PluginProblems } from './core/list-volumes.ts';
 import { problemOfCopy, versionVolumes } from './core/locations.ts';
@@ -37,6 +38,7 @@ import { createVolumeOnHost, resetVolumeOnHost } from './create-volume.ts';
 import { localDataHost } from './data-host.ts';
 import { drainPlanOf, drainVolumes } from './drain-volumes.ts';
 import { volumeDetails } from './extension-points.ts';
+import { forgetRemovedCopies } from './forget-removed-copies.ts';
 import { LocalCopies } from './local-copies.ts';
 import { LocalPointInTime } from './local-point-in-time.ts';
 import { MoveSource } from './move-source.ts';
@@ -87,6 +89,7 @@ export const volumesModule = {
     problemCheck,
     secondHistories: problemCheck,
     tiedApps: problemCheck,
+    lastCopies,
     createVolume: commandHandler('volume.create'),
     sharingIsExplicit: commandCheck(...writerCommands),
     copyCanMove: commandCheck('volume.move'),
@@ -122,6 +125,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const tasks = new VolumeTasks(context, hostOf);
   const confirmSwitch = serveSwitchConfirmations(context, hostOf);
   restoreVolumeRecords(context);
+  if (hasCatalog) forgetRemovedCopies(context);
   const arrivals = canRunDataTasks ? target : createWorkerArrivals(context);
   const guard = new StartGuard(context, copies, arrivals, plugins, copyRecorder);
   const stepServer = canRunDataTasks ? undefined : serveSteps(context, copies, local);
@@ -155,6 +159,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     problemCheck: (state) => findVolumeProblems(state, api.volumes.list()),
     secondHistories: findSecondHistories,
     tiedApps: () => findAppsApart(context),
+    lastCopies: async (hostId) => describeLastCopies(records, hostId, stateOf),
     createVolume: async (command, sender) => {
       if (command.nfs !== undefined && sender.actor.role !== 'admin')
         await resolveNfsServer(context, command.stack, command.nfs);

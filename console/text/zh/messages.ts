@@ -551,6 +551,7 @@ export const zh: Messages = {
   'host.open': '打开主机',
   'host.remove': '移除主机',
   'host.removeDescription': '它已排空，将永久离开。',
+  'host.removeForce': '强制移除，并丢失仅存在于此主机的卷、备份和镜像',
   'host.removeForced': '它将永久离开。其上运行的内容会丢失，并按应用设置在别处替换。',
   'host.removeTitle': '从网络中移除 {name}？',
   'host.search': '搜索名称、可用区、标签',

@@ -91,14 +91,8 @@ export const hostActions: Readonly<Record<string, Action>> = {
     };
   }),
   'retire-host': sends('removeHost', { ...joins, weight: 1.5, follows: ['drain'] }, async ({ run, client, dice }) => {
-    const volumes = await client.list('listVolumes');
-    const isEmpty = (host: string) =>
-      volumes.every(
-        ({ hostName, oldCopies }) => hostName !== host && oldCopies.every((copy) => copy.hostName !== host),
-      );
-    const drained = (await client.list('listHosts')).filter(
-      ({ name, cordoned, containers }) => cordoned && containers === 0 && isEmpty(name),
-    );
+    // The user does not look at the host's data. Shoal must refuse a removal that would lose any.
+    const drained = (await client.list('listHosts')).filter(({ cordoned, containers }) => cordoned && containers === 0);
     // h1 stays, as the member that is always there.
     const host = dice.among(
       'host',

@@ -186,6 +186,14 @@ async function engineChecks({ io }: Session, shouldConfigure: boolean): Promise<
 }
 
 async function memberChecks(api: Api): Promise<Check[]> {
+  const checks = await probeMembers(api);
+  if (api.transport.target.saveUrls === undefined || !checks.some(({ ok }) => ok)) return checks;
+  // A login keeps the addresses of hosts that were replaced. A member that is down has a problem of its own.
+  const advice = 'If that host is gone, sign in again to forget its address';
+  return checks.map((check) => (check.ok ? check : { ok: true, isWarning: true, what: `${check.what}. ${advice}` }));
+}
+
+async function probeMembers(api: Api): Promise<Check[]> {
   return Promise.all(
     api.transport.target.urls.map(async (url): Promise<Check> => {
       const next = 'check the agent on that host: systemctl status shoal';

@@ -34,8 +34,11 @@ export function addDrain(host: Command, handle: Handle): void {
     .argument('<host>');
   handle(
     withConfirmFlags(remove)
-      .option('--force', 'Remove the host even if it is not drained; its containers and volumes are lost')
-      .option('--reason <text>', 'Record why the host is removed. Implies --force'),
+      .option(
+        '--force',
+        'Remove the host even if it is not drained, or has the last copy of some data, which is then lost',
+      )
+      .option('--reason <text>', 'Record why the host is removed. It then need not be drained'),
     removeHost,
   );
   const rebalance = host
@@ -113,9 +116,11 @@ async function removeHost(
 }
 
 /** Only a host that no longer serves should be removed by force. */
-function stepBeforeRemoval({ name, fault }: Host): string {
+function stepBeforeRemoval({ name, fault, drainedAt }: Host): string {
   if (fault === 'lost' || fault === 'shut-down') return `shoal host rm ${name} --force   (loses all data on ${name})`;
-  return fault === undefined ? `shoal host drain ${name} --wait` : `shoal host show ${name}`;
+  if (fault !== undefined) return `shoal host show ${name}`;
+  // For a drained host, the error says what to do about each thing that is left.
+  return drainedAt === undefined ? `shoal host drain ${name} --move-volumes --wait` : '';
 }
 
 async function runRebalance(

@@ -57,21 +57,15 @@ export const archiveKeysOf = ({ records }: WalDeps): string[] =>
     records.list(walArchiveRecords.prefix()).map(({ value }) => `${value.stack}/${value.database}`),
   );
 
-/** Returns the member that archives a database. It is not the server's host, unless no other may keep the stack's backups. */
+/** Returns the member that archives a database. It is neither the server's host nor draining, unless no other may keep the stack's backups. */
 export function archiverOf(deps: WalDeps, id: DatabaseId): HostId | undefined {
   const { records, view } = deps;
   const volume = readDatabase(records, id.stack, id.name)?.volume ?? '';
   const { hostId } = readyContainerOf(deps, id) ?? currentCopy(records, id.stack, volume) ?? {};
   const allowed = allowedHostsOf(records, id.stack).filter((each) => view.aliveIds().includes(each));
   const key = `${stackIdOf(records, id.stack)}/${id.name}`;
-  return (
-    stewardOf(
-      key,
-      allowed.filter((each) => each !== hostId),
-    ) ??
-    allowed[0] ??
-    view.stewardOf(key)
-  );
+  const others = allowed.filter((each) => each !== hostId);
+  return stewardOf(key, view.preferStaying(others)) ?? allowed[0] ?? view.stewardOf(key);
 }
 
 /** Checks whether the last chain of a database is that of its running server, and keeps up with it. */

@@ -444,7 +444,8 @@ function someOf(tasks: readonly Promise<void>[], needed: number): Promise<void> 
   return promise;
 }
 
-function chunks<T>(items: readonly T[], size: number): T[][] {
+/** Splits a list into parts of at most this size. */
+export function chunks<T>(items: readonly T[], size: number): T[][] {
   const result: T[][] = [];
   for (let at = 0; at < items.length; at += size) result.push(items.slice(at, at + size));
   return result;

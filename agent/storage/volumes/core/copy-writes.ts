@@ -84,7 +84,7 @@ export type CopyChange =
   | { readonly do: 'keep-history'; readonly copy: CopyRef }
   /** Undoes the deletion of its volume. */
   | { readonly do: 'undelete'; readonly copy: ActiveCopy }
-  /** Its host removes the record, because the Docker volume is gone or belongs to another copy. */
+  /** Its host removes the record, because the Docker volume is gone or belongs to another copy. For a removed host, the steward does. */
   | { readonly do: 'forget'; readonly copy: CopyRef }
   /** A user's command removes the record, and leaves the Docker volume alone. */
   | { readonly do: 'release'; readonly copy: CopyRef };

@@ -3,6 +3,7 @@ import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
 import { activeMember } from '../../../foundation/hosts/core/members.ts';
 import { memberRecords } from '../../../foundation/hosts/records.ts';
 import { volumeRecords } from '../records.ts';
@@ -25,6 +26,13 @@ export function isLeftBehind(view: CatalogView, stack: string, name: string): bo
         app.mode === 'global' && !members.some(({ value }) => volumeNameOf(mount, cluster, value.name) === name),
     )
   );
+}
+
+/** Checks whether a volume is that of a global app on a drained host. It cannot move, so it must be deleted before the host is removed. */
+export function isOnDrainedHost(view: CatalogView, stack: string, name: string): boolean {
+  const copy = currentCopy(view, stack, name);
+  if (copy === undefined || intentOf(view, copy.hostId).drainedAt === undefined) return false;
+  return usesOfAll(view, stack, [name]).every(({ app }) => app.mode === 'global');
 }
 
 /** Returns why a host of a restored mesh must not start a global app: it would get an empty volume in place of an old host's. */

@@ -16,7 +16,7 @@ import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { databaseRecords, deletionRecords, volumeRecords } from '../records.ts';
 import { copiesOf, currentCopy, readVolume, volumeWrite } from './copies.ts';
 import { type CopyChange, changeCopies } from './copy-writes.ts';
-import { isLeftBehind } from './left-behind.ts';
+import { isLeftBehind, isOnDrainedHost } from './left-behind.ts';
 import { baseName, linkedVolumes, usesOfAll } from './mounts.ts';
 import { isAllowedOption } from './nfs.ts';
 import { volumeCreation, volumeMove, volumeReset } from './operations.ts';
@@ -85,7 +85,7 @@ export function deleteVolume({ stack, volume: name }: CommandOf<'volume.delete'>
   if (volume === undefined) return refuseUnknown(stack, name);
   const uses = usesOfAll(view, stack, [name]);
   const apps = [...new Set(uses.map(({ app }) => app.name))];
-  if (apps.length > 0 && !isLeftBehind(view, stack, name))
+  if (apps.length > 0 && !isLeftBehind(view, stack, name) && !isOnDrainedHost(view, stack, name))
     return refuse('conflict', msg('volumes.in-use', { volume: `${stack}/${name}`, apps }));
   const primaryKey = volumeRecords.key(stack, name);
   const current = currentCopy(view, stack, name);

@@ -64,7 +64,8 @@ export const drainRoutes = defineRoutes<AppsPlatform>('hosts', (api, context) =>
     id: 'removeHost',
     needs: ['host.remove', 'host'],
     description:
-      'Permanently removes a drained host from the mesh. With `force`, or with a `reason` that is recorded, it evicts any host, and its containers are lost.',
+      'Permanently removes a drained host from the mesh. With a `reason`, which is recorded, the host need not be drained. It fails with 409 while the host ' +
+      'has the last copy of a volume, a backup, archived log or a pushed image. With `force`, it removes any host, and its containers and data are lost.',
     params,
     query: force,
     body: EvictRequest,
@@ -73,7 +74,12 @@ export const drainRoutes = defineRoutes<AppsPlatform>('hosts', (api, context) =>
     async handle(request, reply) {
       const { id } = find(context, request.params.host);
       const { reason } = request.body;
-      const removal = { kind: 'host.remove', ...(request.query.force === 'true' && { force: true }) } as const;
+      const isForced = request.query.force === 'true';
+      if (reason !== undefined && !isForced) {
+        request.authorize('member.evict', { type: 'host', host: id });
+        await platform.requireNoLastCopies(id, request.signal);
+      }
+      const removal = { kind: 'host.remove', ...(isForced && { force: true }) } as const;
       await run(platform, request, reply, {
         ...(reason === undefined ? removal : { kind: 'member.evict', reason }),
         hostId: id,

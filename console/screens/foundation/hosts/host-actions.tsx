@@ -119,8 +119,9 @@ const CancelDrain = ({ host: { id, name } }: { readonly host: Host }) => (
 /** Removal is permanent and can lose containers, so the user must type the host's name. */
 function Remove({ host: { id, name, drainedAt } }: { readonly host: Host }) {
   const [typed, setTyped] = useState('');
+  const [isForced, setIsForced] = useState(false);
   const onSubmit = async (): Promise<void> => {
-    await call('removeHost', { params: { host: id }, query: drainedAt === undefined ? { force: true } : {} });
+    await call('removeHost', { params: { host: id }, query: isForced ? { force: true } : {} });
     goTo(linkTo(['hosts']));
   };
   return (
@@ -128,12 +129,13 @@ function Remove({ host: { id, name, drainedAt } }: { readonly host: Host }) {
       title={t('host.removeTitle', { name })}
       action={t('host.remove')}
       isDanger
-      canSubmit={typed === name}
+      canSubmit={typed === name && (isForced || drainedAt !== undefined)}
       onSubmit={onSubmit}
     >
       <p>{t(drainedAt === undefined ? 'host.removeForced' : 'host.removeDescription')}</p>
       <LostVolumes host={id} />
       <LostNameServers host={id} />
+      <CheckField label={t('host.removeForce')} isChecked={isForced} onCheck={setIsForced} />
       <Field label={t('form.typeName', { name })}>
         {(inputProps) => (
           <input

@@ -6,6 +6,7 @@ import { useHosts } from '../../../store/lists.ts';
 import { useList } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
+import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
@@ -82,18 +83,21 @@ const memberColumns = (): readonly Column<Member>[] => [
 function Evict({ member: { hostId, name } }: { readonly member: Member }) {
   const [reason, setReason] = useState('');
   const [typed, setTyped] = useState('');
+  const [isForced, setIsForced] = useState(false);
+  const query = isForced ? { force: true } : {};
   return (
     <ActionDialog
       title={t('member.evictTitle', { name })}
       action={t('member.evict')}
       isDanger
       canSubmit={typed === name}
-      onSubmit={() => call('removeHost', { params: { host: hostId }, body: { reason: reason.trim() } })}
+      onSubmit={() => call('removeHost', { params: { host: hostId }, query, body: { reason: reason.trim() } })}
     >
       <LostVolumes host={hostId} />
       <LostNameServers host={hostId} />
       <p>{t('member.evictDescription')}</p>
       <TextField label={t('member.evictReason')} value={reason} onText={setReason} />
+      <CheckField label={t('host.removeForce')} isChecked={isForced} onCheck={setIsForced} />
       <TextField label={t('form.typeName', { name })} value={typed} onText={setTyped} />
     </ActionDialog>
   );

@@ -2,6 +2,10 @@ export const archives = {
   'archives.seed-not-found': '堆栈“{stack}”中不存在已上传的目录 {id}。请重新部署该堆栈。',
   'archives.seed-conflict':
     '未向卷 {volume} 复制任何内容，因为应用已更改：{names}。如需用你的文件替换，请在 shoal stack deploy --overwrite 中指定该目录',
+  'archives.last-backups': '{names} 的备份。{advice}',
+  'archives.last-mesh-backups': '网格的备份：{names}。{advice}',
+  'archives.last-log': '{names} 的归档日志文件。{advice}',
+  'archives.last-seeds': '{names} 的已上传目录。{advice}',
   'archives.seed-in-use': '已上传的目录 {id} 正在复制。请等待或取消部署。',
   'archives.too-many-seeds': '一个堆栈最多可以有 {max} 个已上传的目录。未使用的目录会在一天后过期。',
   'archives.stack-not-empty': '堆栈“{stack}”仍有 {count} 个已上传的目录。',

@@ -21,8 +21,9 @@ export const hosts: Record<keyof typeof english, string> = {
   'hosts.label-read-only': '标签“{label}”由主机自身提供，无法设置。请使用其他名称。',
   'hosts.too-many-labels': '主机将有 {count} 个标签，超过上限 {max}。请删除一些标签。',
   'hosts.not-drained': '主机“{host}”尚未排空。请先排空。强制移除将丢失其容器及其卷中的全部数据。',
-  'hosts.images-not-copied':
-    '有 {size} 的镜像数据仅存在于 {host}，仍在复制到其他主机。请等待复制完成，或强制移除（这些数据将丢失）。',
+  'hosts.has-last-copies': '未移除主机“{host}”，因为它存有以下数据的最后一份副本。强制移除将丢失这些数据。',
+  'hosts.names': '{names}',
+  'hosts.names-and-more': '{names} 及另外 {count} 个',
   'hosts.already-evicted': '主机“{host}”已被驱逐，且无法撤销。它只能作为新主机重新加入。',
   'hosts.last-member': '主机“{host}”是网格的最后一个成员，无法移除。请改为卸载其代理。',
   'hosts.cluster-not-found': '集群“{cluster}”不存在。',

@@ -116,6 +116,13 @@ export const volumes = {
   'volumes.not-started': '应用未能在 {host} 上启动，卷保留在原主机：{reason}',
   'volumes.not-healthy': '卷现已位于 {host}，旧副本已保留，但应用未在该主机上恢复健康：{reason}',
   'volumes.interrupted': '{host} 上的代理在操作期间重启。卷未改变，请重试。',
+  'volumes.last-current': '卷：{names}。请在主机在线时运行以下命令迁移：shoal host drain {host} --move-volumes --wait',
+  'volumes.last-global':
+    '全局应用的卷，无法迁移：{names}。请用 shoal volume export 保存所需数据。排空 {host} 后，逐个删除：shoal volume rm VOLUME',
+  'volumes.last-old':
+    '{names} 的旧副本，不会过期。请用 shoal volume rm --old-copy 逐个删除，或用 shoal volume create --from-old-copy 保留后再次排空 {host}。',
+  'volumes.last-fallback':
+    '{names} 的备用副本或旧副本，其当前数据不可用。请在移除 {host} 之前逐个恢复。查看可选方案：shoal volume show VOLUME',
   'volumes.drain-no-target': '没有其他主机可以存放卷 {volume}。请添加一台可以运行其应用的主机',
   'volumes.drain-failed': '卷 {volume} 迁移失败：{reason}',
   'volumes.removal-replaced': '其卷已被迁移、恢复或删除',

@@ -262,9 +262,14 @@ describe('install.sh', () => {
     expect(await second.run('./install.sh')).toBe(NOTHING_TO_CHANGE);
   });
 
+  it('refuses to purge a host that is still a member', { tags: 'long' }, async () => {
+    expect((await first.fails('./install.sh uninstall --purge --yes')).stderr).toContain('is still a member');
+    expect(first.agents()).toHaveLength(1);
+  });
+
   it('purges containers, the network and data, but not the engine', async () => {
     const { engine } = await first.running();
-    await first.run('./install.sh', 'uninstall', '--purge', '--yes');
+    await first.run('./install.sh', 'uninstall', '--purge', '--force', '--yes');
     expect(await first.running()).toEqual({ agents: [], engine, services: NO_SERVICES, containers: [] });
     expect(await found(first, [...PROGRAM, ...KEPT, '/run/shoal-network', '/run/shoal-ingress'])).toEqual([]);
     expect(await first.networkTraces()).toEqual([]);

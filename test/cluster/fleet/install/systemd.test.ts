@@ -216,7 +216,7 @@ it('brings back apps, secrets and volumes after the reboot', async () => {
 });
 
 it('leaves no unit, file, container or interface after an uninstall', async () => {
-  await onAll('sh /opt/shoal/current/install.sh uninstall --purge --yes');
+  await onAll('sh /opt/shoal/current/install.sh uninstall --purge --force --yes');
   const remains = `systemctl list-units --no-legend 'shoal*'
     find /etc /opt /run /usr/local/bin /var/lib -maxdepth 1 -name 'shoal*' ! -name '*.lock'
     find /etc/systemd -name 'shoal*'

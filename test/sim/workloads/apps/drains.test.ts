@@ -317,7 +317,7 @@ describe('a drain', () => {
       const removal = { kind: 'host.remove', hostId: host.id } as const;
       await expect(mesh.run(2, removal)).rejects.toMatchObject({
         code: 'conflict',
-        message: expect.stringContaining('40 MiB'),
+        message: expect.stringContaining('team/large'),
       });
       await mesh.advance(60_000);
       await mesh.run(2, removal);
