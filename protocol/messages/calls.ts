@@ -58,6 +58,7 @@ export const calls = {
   'calls.images.pull': 'pulling the image',
   'calls.images.resolve': 'resolving the image',
   'calls.images.touch': 'checking its blobs',
+  'calls.images.held': 'checking its blobs',
   'calls.images.verify': 'verifying its blobs',
   'calls.images.worker-manifest': 'looking up an image for a worker',
   'calls.images.worker-read': 'sending a blob to a worker',

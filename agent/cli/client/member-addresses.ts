@@ -29,7 +29,7 @@ export class MemberAddresses {
   }
 
   /** Moves an address to the end. */
-  failed(url: URL): void {
+  tryLast(url: URL): void {
     this.#urls = [...this.#urls.filter((each) => each !== url), url];
   }
 

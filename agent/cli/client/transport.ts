@@ -115,7 +115,7 @@ export class Transport {
         if (!isSafeToRetry && !(error instanceof NotConnectedError)) throw outcomeUnknown(url, error);
         reasons.set(this.endpointOf(url), connectionReason(error));
       }
-      addresses.failed(url);
+      addresses.tryLast(url);
     }
     if (unconfirmed !== undefined) throw unconfirmed;
     if (notReady !== undefined && reasons.size === 1) throw notReady;
@@ -152,6 +152,11 @@ export class Transport {
     const [member] = this.#addresses.all;
     if (member === undefined) throw new CliError(exitCodes.unreachable, 'no API address is configured');
     return member;
+  }
+
+  /** Makes the next request try all other addresses first. */
+  preferAnotherMember(): void {
+    this.#addresses.tryLast(this.member());
   }
 
   /** Returns where requests for a member really go, for messages. */

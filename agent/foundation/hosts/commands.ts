@@ -45,6 +45,7 @@ export const hostCommands = [
   defineCommand('host.remove', {
     ...onHost,
     decide: removeHost,
+    excludedMember: ({ hostId }) => hostId,
     event: ({ hostId }, hostName) => ({
       kind: 'host.removed',
       message: msg('hosts.event-removed', { host: hostName(hostId) }),

@@ -100,6 +100,8 @@ async function removeHost(
     host.name,
     `This removes ${host.name} from the mesh. To return, it must join again.${losses}`,
   );
+  // A host that removes itself cannot pass on the event and the audit entry.
+  if (host.isSelf) api.transport.preferAnotherMember();
   try {
     await api.call('removeHost', {
       params: { host: host.id },

@@ -80,9 +80,11 @@ export const drainRoutes = defineRoutes<AppsPlatform>('hosts', (api, context) =>
         await platform.requireNoLastCopies(id, request.signal);
       }
       const removal = { kind: 'host.remove', ...(isForced && { force: true }) } as const;
-      await run(platform, request, reply, {
-        ...(reason === undefined ? removal : { kind: 'member.evict', reason }),
-        hostId: id,
+      const command = reason === undefined ? removal : ({ kind: 'member.evict', reason } as const);
+      await run(platform, request, reply, { ...command, hostId: id }).catch((error: unknown) => {
+        // A steward no longer responds to the host that it has removed. That host learns the result when it connects again.
+        const isInDoubt = error instanceof ShoalError && error.code === 'not-replicated';
+        if (!(isInDoubt && id === platform.hostId && platform.view().evicted)) throw error;
       });
       return { hostId: id };
     },

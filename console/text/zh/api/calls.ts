@@ -59,6 +59,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.images.pull': '拉取镜像',
   'calls.images.resolve': '解析镜像',
   'calls.images.touch': '检查数据块',
+  'calls.images.held': '检查数据块',
   'calls.images.verify': '校验其 blob',
   'calls.images.worker-manifest': '为工作主机查找镜像',
   'calls.images.worker-read': '向工作主机发送数据块',

@@ -226,7 +226,10 @@ describe('the new hosts', { timeout: 600_000 }, () => {
 
   it('accept the logins that were saved for old hosts, and have their audit log', async () => {
     expect(await as('bob', 'shoal context whoami')).toContain('bob');
-    expect(await laptop('shoal audit ls --limit 500 --json')).toContain('createToken');
+    const entries = (action: string) =>
+      laptop(`shoal audit ls --action ${action} --result succeeded --json`).then(JSON.parse);
+    expect(await entries('createDatabase')).toHaveLength(1);
+    expect(await entries('removeHost')).toHaveLength(3);
   });
 
   it('have the pushed image', async () => {

@@ -30,7 +30,7 @@ const problemsOf = (mesh: MemoryMesh) =>
   mesh
     .host(4)
     .platform.problems.find()
-    .map(({ kind, detail }) => `${kind}: ${detail}`);
+    .map(({ kind, subject }) => `${kind}: ${subject}`);
 
 /** Returns the files of a volume's current copy. */
 function filesOf(mesh: MemoryMesh, via: number, stack: string, name: string): Map<string, string> {
