@@ -16,7 +16,7 @@ export interface SegmentReplicatorDeps {
   readonly calls: Calls;
   readonly hostId: HostId;
   readonly segments: SegmentStore;
-  readonly view: Pick<MeshView, 'aliveIds' | 'preferStaying'>;
+  readonly view: Pick<MeshView, 'aliveIds' | 'isDraining'>;
   readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
@@ -63,8 +63,10 @@ export class SegmentReplicator {
       .sort((a, b) => b.startMs - a.startMs);
     const others = view.aliveIds().filter((id) => id !== origin);
     // Drained hosts may be removed together, sooner than they could pass their copies on.
-    const candidates = view.preferStaying(others, COPIES);
-    const transfers = rank(`audit/${origin}`, candidates, COPIES).map(async (target) => {
+    const targets = rank(`audit/${origin}`, others, others.length)
+      .toSorted((a, b) => Number(view.isDraining(a)) - Number(view.isDraining(b)))
+      .slice(0, COPIES);
+    const transfers = targets.map(async (target) => {
       for (const file of newestFirst) if (target !== hostId) await this.#send(file, target, signal);
     });
     for (const result of await Promise.allSettled(transfers)) if (result.status === 'rejected') throw result.reason;

@@ -289,12 +289,6 @@ export class MeshView extends AddressView {
     return host?.drainedBy !== undefined || host?.drainedAt !== undefined;
   }
 
-  /** Returns those of these hosts that are not draining, or all of them if fewer than `count` are left. */
-  preferStaying(hostIds: readonly HostId[], count = 1): readonly HostId[] {
-    const staying = hostIds.filter((hostId) => !this.isDraining(hostId));
-    return staying.length < count ? hostIds : staying;
-  }
-
   #mustLeave(): MeshConditions['mustLeave'] {
     const moved = new Set<ContainerId>(this.#catalog.get(rebalanceRecord.key())?.value.moves);
     const isMisplaced = (hostId: HostId, id: ContainerId) => {

@@ -65,7 +65,8 @@ export function archiverOf(deps: WalDeps, id: DatabaseId): HostId | undefined {
   const allowed = allowedHostsOf(records, id.stack).filter((each) => view.aliveIds().includes(each));
   const key = `${stackIdOf(records, id.stack)}/${id.name}`;
   const others = allowed.filter((each) => each !== hostId);
-  return stewardOf(key, view.preferStaying(others)) ?? allowed[0] ?? view.stewardOf(key);
+  const staying = others.filter((each) => !view.isDraining(each));
+  return stewardOf(key, staying) ?? stewardOf(key, others) ?? allowed[0] ?? view.stewardOf(key);
 }
 
 /** Checks whether the last chain of a database is that of its running server, and keeps up with it. */

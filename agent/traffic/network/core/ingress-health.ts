@@ -13,14 +13,18 @@ export interface IngressHealth {
   readonly state: ProxyProbe | 'unknown';
   /** How many probes in a row have disagreed on whether it is down. */
   readonly streak: number;
+  /** True from when a host joins until its proxy first responds. */
+  readonly isJoining?: boolean;
 }
 
 export const UNKNOWN: IngressHealth = { state: 'unknown', streak: 0 };
+export const JOINING: IngressHealth = { ...UNKNOWN, isJoining: true };
 
 /** Applies a probe. A single one cannot make a host look down, or up again, but a proxy that says it is leaving is believed at once. */
-export function afterProbe({ state, streak }: IngressHealth, probe: ProxyProbe): IngressHealth {
+export function afterProbe({ state, streak, isJoining = false }: IngressHealth, probe: ProxyProbe): IngressHealth {
   const needed = probesNeeded(state, probe);
-  return streak + 1 >= needed ? { state: probe, streak: 0 } : { state, streak: streak + 1 };
+  const next = streak + 1 >= needed ? { state: probe, streak: 0 } : { state, streak: streak + 1 };
+  return { ...next, isJoining: isJoining && probe === 'down' };
 }
 
 function probesNeeded(from: IngressHealth['state'], to: ProxyProbe): number {
@@ -30,7 +34,8 @@ function probesNeeded(from: IngressHealth['state'], to: ProxyProbe): number {
 }
 
 /**
- * Returns the hosts whose addresses visitors get: those that serve, else those that still respond while they leave, else all.
+ * Returns the hosts whose addresses visitors get: those that serve, else those that still respond while they leave, else all
+ * but those that are joining. On an overloaded name server, every probe can time out while the proxies serve.
  * Returns undefined while it is too early to tell. A name server that has just booted reaches only itself, and its proxy no other host.
  */
 export function hostsInAnswers(
@@ -43,5 +48,6 @@ export function hostsInAnswers(
   const serving = responding.filter((host) => stateOf(host) === 'serving' && !host.isDraining);
   if (serving.every(({ isLocal }) => isLocal) && usable.some((host) => !host.isLocal && stateOf(host) === 'unknown'))
     return undefined;
-  return [serving, responding].find(({ length }) => length > 0) ?? usable;
+  const established = usable.filter(({ hostId }) => health.get(hostId)?.isJoining !== true);
+  return [serving, responding, established].find(({ length }) => length > 0) ?? usable;
 }

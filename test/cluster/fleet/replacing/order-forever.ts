@@ -26,6 +26,8 @@ async function order(number: number): Promise<string> {
 }
 
 for (let number = 1; ; number++) {
-  console.log(await order(number).catch((error: unknown) => `failed ${number} ${error}`));
+  console.log(
+    await order(number).catch((error: unknown) => `failed ${number} at ${new Date().toISOString()}: ${error}`),
+  );
   await delay(300);
 }

@@ -44,6 +44,8 @@ const laptop = (script: string, input?: string) => as('ann', script, input);
 const psql = (sql: string, stack = 'shop') => laptop(`shoal db shell ${stack}/db -- -qAt -v ON_ERROR_STOP=1`, sql);
 const ordersIn = async (stack: string) => (await psql('TABLE orders', stack)).split('\n').map(Number);
 const ipOf = async (host: string) => (await cluster.script('ip', host)).trim();
+/** All machines share this file, and `up` resets it. */
+const useResolver = () => on('registry', `echo nameserver ${resolver} >/etc/resolv.conf`);
 const stepOf = (number: number) => guide.steps[number - 1] ?? expect.unreachable();
 const curl = (flags: string) => laptop(`curl -fsS --noproxy '*' --cacert ${ACME_ROOT} ${flags} https://${SHOP}/`);
 const serial = async () => /Serial Number:.*/.exec(await curl('-o /dev/null -w %{certs}'))?.[0];
@@ -55,6 +57,12 @@ const isArchiving = () => waitFor('the archive', async () => (await ranges()).so
 function moreOrders(): Promise<boolean> {
   const count = acknowledged().length + 5;
   return waitFor('more orders', () => acknowledged().length >= count, WAIT_MS);
+}
+
+/** Returns what the name servers have logged about the ingress hosts, which explains a visit to a wrong one. */
+async function healthChanges(): Promise<string> {
+  const logs = await Promise.all(OLD.map((host) => cluster.script('logs', host, 'network')));
+  return logs.map((log) => log.match(/.*health of an ingress host.*/g)?.join('\n')).join('\n\n');
 }
 
 function startOutside(file: string, ...args: string[]) {
@@ -99,7 +107,7 @@ async function startOutsideServers(): Promise<void> {
   const { directory, caPem, rootUrl, secret } = JSON.parse((await once(lines, 'line'))[0]);
   parent = { address, secret };
   writeFileSync(join(folder, 'acme.pem'), caPem);
-  for (const host of ['registry', ...OLD]) await on(host, `echo nameserver ${resolver} >/etc/resolv.conf`);
+  await useResolver();
   await on('registry', `curl -fsS --noproxy '*' --cacert ${folder}/acme.pem -o ${ACME_ROOT} ${rootUrl}`);
   await on(
     'h1',
@@ -168,10 +176,10 @@ describe('the guide', { timeout: 1_200_000 }, () => {
     await cluster.script('up', '6', '--no-agent');
     await slowDown(OLD, FRESH);
     await slowDown(FRESH, OLD);
-    for (const host of FRESH) await on(host, `echo nameserver ${resolver} >/etc/resolv.conf`);
     // The printed line needs systemd and a release, so the script joins the hosts. The installer has tests of its own.
     expect(add).toBe('shoal host add --uses 3');
     await cluster.script('up', '6');
+    await useResolver();
     await waitFor('six hosts', async () => (await laptop(list)).match(/healthy/g)?.length === 6, WAIT_MS);
   });
 
@@ -189,10 +197,15 @@ describe('the guide', { timeout: 1_200_000 }, () => {
     for (const line of [both, onlyNew]) {
       await laptop(line);
       await delegate();
-      await waitFor('the delegation', () => laptop(check), WAIT_MS);
+      await waitFor('the delegation', async () => (await laptop(`${check} 2>&1`)).includes('are correct'), WAIT_MS);
       await moreOrders();
     }
-    expect(visits.filter((line) => !line.startsWith('ok '))).toEqual([]);
+    expect
+      .soft(
+        visits.filter((line) => !line.startsWith('ok ')),
+        await healthChanges(),
+      )
+      .toEqual([]);
   });
 
   it('drains and removes the old hosts', async () => {

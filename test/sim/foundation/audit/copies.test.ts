@@ -5,7 +5,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { Search } from '../../../../protocol/schemas/foundation/audit-calls.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { onMesh } from '../../framework/agent-scenario.ts';
+import { drain, onMesh } from '../../framework/agent-scenario.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -166,4 +166,15 @@ it("answers a team's search while another team floods the host with searches", (
       reason: { message: expect.stringContaining('10 of the 32 audit log searches') },
     });
     expect(await mesh.settle(searchAs('red'))).toMatchObject({ missing: [] });
+  }));
+
+it('copies entries to a member that stays, before the drained ones are removed', () =>
+  onMesh({ hosts: 4 }, async (mesh) => {
+    await record(mesh, 'a');
+    const old = await holders(mesh);
+    const via = mesh.hosts.find(({ number }) => !old.includes(number))?.number ?? 0;
+    for (const host of old) await mesh.finished(via, await drain(mesh, via, host));
+    for (const host of old) mesh.kill(host);
+    await mesh.advance(20_000);
+    expect(await targets(mesh, via)).toEqual(['a']);
   }));

@@ -5,6 +5,7 @@ import {
   afterProbe,
   hostsInAnswers,
   type IngressHealth,
+  JOINING,
   UNKNOWN,
 } from '../../../../agent/traffic/network/core/ingress-health.ts';
 import { PublicNames } from '../../../../agent/traffic/network/core/public-names.ts';
@@ -157,7 +158,7 @@ describe('the response rate limit', () => {
 });
 
 describe('the hosts in the answers', () => {
-  /** Each text has the probes of a host: + is 200, ! is 503 and - is a failure. The first host is local, and D marks a drain. */
+  /** Each text has the probes of a host: + is 200, ! is 503 and - is a failure. The first host is local, D marks a drain, and J a host that has joined. */
   it.each([
     [['+', '+--+--'], 'ab'],
     [['+', '+---'], 'a'],
@@ -167,6 +168,8 @@ describe('the hosts in the answers', () => {
     [['+', 'D+'], 'a'],
     [['---', '!'], 'b'],
     [['---', '+---'], 'ab'],
+    [['+---', '+---', 'J---'], 'ab'],
+    [['+---', 'J--++---'], 'ab'],
     [['+', '--'], undefined],
     [['+', '+', ''], 'ab'],
   ])('after %j are %s', (probes, expected) => {
@@ -175,9 +178,9 @@ describe('the hosts in the answers', () => {
       addresses: [`192.0.2.${index}`],
       isLocal: index === 0,
       isDraining: text.startsWith('D'),
-      health: [...text.replace('D', '')].reduce<IngressHealth>(
+      health: [...text.replace(/[DJ]/, '')].reduce<IngressHealth>(
         (health, sign) => afterProbe(health, sign === '+' ? 'serving' : sign === '!' ? 'leaving' : 'down'),
-        UNKNOWN,
+        text.startsWith('J') ? JOINING : UNKNOWN,
       ),
     }));
     const chosen = hostsInAnswers(hosts, new Map(hosts.map(({ hostId, health }) => [hostId, health])));

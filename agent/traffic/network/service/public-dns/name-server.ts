@@ -6,7 +6,14 @@ import { formatMessage, type Message, msg } from '../../../../../protocol/messag
 import type { Clock } from '../../../../foundation/lib/clock.ts';
 import type { Controller, Controllers, Result } from '../../../../foundation/lib/controllers/controller.ts';
 import type { Log } from '../../../../foundation/lib/log.ts';
-import { afterProbe, hostsInAnswers, type IngressHealth, PROBE_EVERY_MS, UNKNOWN } from '../../core/ingress-health.ts';
+import {
+  afterProbe,
+  hostsInAnswers,
+  type IngressHealth,
+  JOINING,
+  PROBE_EVERY_MS,
+  UNKNOWN,
+} from '../../core/ingress-health.ts';
 import type { HostSettings } from '../../core/network-state.ts';
 import { FIREWALLD_DNS_PORT } from '../../core/open-ports.ts';
 import type { PublicDnsStatus, PublicIngressHost } from '../../core/public-dns.ts';
@@ -76,7 +83,7 @@ export class NameServer {
     const hostIds = new Set(settings.publicDns?.ingressHosts.map(({ hostId }) => hostId));
     for (const hostId of this.#health.keys()) if (!hostIds.has(hostId)) this.#health.delete(hostId);
     for (const hostId of hostIds.difference(this.#health)) {
-      this.#health.set(hostId, UNKNOWN);
+      this.#health.set(hostId, before === undefined ? UNKNOWN : JOINING);
       this.#probes.wake(hostId);
     }
     this.#chooseHosts();
