@@ -32,7 +32,7 @@ export const images = {
   'images.last-copies': 'Pushed images of {names}. {advice}',
   'images.last-replicas': 'Copy them to other hosts with: shoal host drain {host} --wait',
   'images.last-replicas-moving':
-    'They are being copied from {host}, so try again later. That needs a member that is up, is not drained, and has disk space.',
+    'They are being copied from {host}, so try again later. That needs a member that is reachable, is not drained, and has disk space.',
   'images.last-replicas-unreachable':
     '{host} does not respond, and no other host has all of their data. Start it, and wait until they are copied.',
   'images.no-uplink': 'This worker has no connection to a member. Check its network.',

@@ -140,7 +140,7 @@ export const volumes = {
     'The volume is now on {host}, and its old copy is kept, but its app did not become healthy there: {reason}',
   'volumes.interrupted': 'The agent on {host} restarted during the operation. The volume is unchanged. Try again.',
   'volumes.last-current':
-    'Volumes: {names}. Move them while the host is up, with: shoal host drain {host} --move-volumes --wait',
+    'Volumes: {names}. Move them while the host is reachable, with: shoal host drain {host} --move-volumes --wait',
   'volumes.last-global':
     'Volumes of global apps, which cannot move: {names}. Save what you need with shoal volume export. After the drain of {host}, delete each with: shoal volume rm VOLUME',
   'volumes.last-old':

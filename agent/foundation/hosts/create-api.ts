@@ -13,12 +13,12 @@ import type { HostsApi } from './api.ts';
 import { hostHealthOf } from './core/host-health.ts';
 import { outsidePauseOf } from './core/outside-pause.ts';
 import { tokenView } from './core/tokens.ts';
+import { lastCopies } from './extension-points.ts';
 import type { FeatureGate } from './feature-gate.ts';
 import { hostItem } from './host-item.ts';
 import type { HostView, MeshView } from './mesh-view.ts';
 import { Readiness } from './readiness.ts';
 import { clusterRecords, memberRecords, tokenRecords } from './records.ts';
-import { requireNoLastCopies } from './require-no-last-copies.ts';
 
 export interface HostsApiDeps extends WithExtensions {
   readonly features: FeatureGate;
@@ -127,4 +127,24 @@ function memberItem(view: MeshView, { name, joinedAt, joinedWith, ...member }: M
     joinedWith,
     ...(member.worker && { worker: member.worker }),
   };
+}
+
+/**
+ * Checks that the mesh loses no data with a host. It looks at the copies that exist now, because a drain proves too little: it may have
+ * left volumes behind or reached its deadline, and the hosts that took its data may have failed since.
+ *
+ * @throws ShoalError conflict, which names the data and says how to keep it
+ */
+async function requireNoLastCopies(
+  { view, extensions }: HostsApiDeps,
+  hostId: HostId,
+  signal: AbortSignal,
+): Promise<void> {
+  const host = view.host(hostId);
+  // The command itself refuses an unknown host, and the last member.
+  if (host === undefined || view.memberIds().every((id) => id === hostId)) return;
+  const found = (await Promise.all(extensions.all(lastCopies).map((find) => find(hostId, signal)))).flat();
+  if (found.length === 0) return;
+  const lines = [msg('hosts.has-last-copies', { host: host.name }), ...found];
+  throw new ShoalError('conflict', msg('common.lines', { lines }));
 }

@@ -1,22 +1,28 @@
+import type { Digest } from '../../../protocol/digest.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { upstreamOf } from '../../../protocol/images/image-reference.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import type { AuditServices } from '../../foundation/audit/index.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
+import { nameSome } from '../../foundation/hosts/core/name-some.ts';
 import { lastCopies, problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { createPacer } from '../../foundation/lib/pacer.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import type { UsersServices } from '../../foundation/users/index.ts';
 import { containerImages } from '../../workloads/runtime/extension-points.ts';
 import type { RuntimeServices } from '../../workloads/runtime/index.ts';
+import type { BlobReferences } from '../blobs/blob-references.ts';
 import { blobBucket, blobOrigin, blobReferences, workerReadRule } from '../blobs/extension-points.ts';
 import type { BlobsServices } from '../blobs/index.ts';
 import type { ImagesApi } from './api.ts';
 import { imageCommands } from './commands.ts';
-import { findLastImages } from './find-last-images.ts';
 import { collectOperation, preheatOperation, verifyOperation } from './image-operations.ts';
 import { Images, type ImagesDeps } from './images.ts';
 import { findImageProblems } from './problems.ts';
@@ -129,4 +135,22 @@ export function createRegistryModule(deps: RegistryModuleDeps) {
     init: () => images.registry.start(),
     stop: () => images.stop(),
   };
+}
+
+/** Names the repositories whose pushed images need a blob that only this host has. */
+async function findLastImages(
+  { lastReplicas, clock }: RegistryModuleDeps,
+  references: BlobReferences,
+  hostId: HostId,
+  signal: AbortSignal,
+): Promise<Message[]> {
+  const pace = createPacer(clock);
+  const byRepository = new Map<string, Digest[]>();
+  for (const repository of references.repositories().filter((name) => upstreamOf(name) === undefined)) {
+    await pace();
+    byRepository.set(repository, [...references.blobsIn(repository).keys()]);
+  }
+  const { digests, advice } = await lastReplicas.on(hostId, [...byRepository.values()].flat(), signal);
+  const names = [...byRepository].flatMap(([name, own]) => (own.some((digest) => digests.has(digest)) ? name : []));
+  return names.length === 0 ? [] : [msg('images.last-copies', { names: nameSome(names), advice })];
 }

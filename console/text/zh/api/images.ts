@@ -27,7 +27,7 @@ export const images: Record<keyof typeof english, string> = {
   'images.uplink-failed': '此工作主机无法从成员下载 {digest}：{reason}',
   'images.last-copies': '{names} 的已推送镜像。{advice}',
   'images.last-replicas': '请运行以下命令将其复制到其他主机：shoal host drain {host} --wait',
-  'images.last-replicas-moving': '正在从 {host} 复制这些数据，请稍后重试。这需要一个在线、未排空且有磁盘空间的成员。',
+  'images.last-replicas-moving': '正在从 {host} 复制这些数据，请稍后重试。这需要一个可达、未排空且有磁盘空间的成员。',
   'images.last-replicas-unreachable': '{host} 无响应，且没有其他主机拥有其全部数据。请启动该主机，并等待复制完成。',
   'images.no-uplink': '此工作主机未连接到任何成员。请检查其网络。',
   'images.host-is-worker': '{name} 是工作主机，只获取其副本所需的镜像并自行清理。请只指定正式成员。',

@@ -116,7 +116,7 @@ export const volumes = {
   'volumes.not-started': '应用未能在 {host} 上启动，卷保留在原主机：{reason}',
   'volumes.not-healthy': '卷现已位于 {host}，旧副本已保留，但应用未在该主机上恢复健康：{reason}',
   'volumes.interrupted': '{host} 上的代理在操作期间重启。卷未改变，请重试。',
-  'volumes.last-current': '卷：{names}。请在主机在线时运行以下命令迁移：shoal host drain {host} --move-volumes --wait',
+  'volumes.last-current': '卷：{names}。请在主机可达时运行以下命令迁移：shoal host drain {host} --move-volumes --wait',
   'volumes.last-global':
     '全局应用的卷，无法迁移：{names}。请用 shoal volume export 保存所需数据。排空 {host} 后，逐个删除：shoal volume rm VOLUME',
   'volumes.last-old':
