@@ -26,6 +26,7 @@ const ACME_ROOT = join(folder, 'acme-root.pem');
 
 let cluster: RealCluster;
 let resolver: string;
+let acmeDirectory: string;
 let parent: { readonly address: string; readonly secret: string };
 const programs: ReturnType<typeof spawnInCluster>[] = [];
 const visits: string[] = [];
@@ -109,10 +110,7 @@ async function startOutsideServers(): Promise<void> {
   writeFileSync(join(folder, 'acme.pem'), caPem);
   await useResolver();
   await on('registry', `curl -fsS --noproxy '*' --cacert ${folder}/acme.pem -o ${ACME_ROOT} ${rootUrl}`);
-  await on(
-    'h1',
-    `shoal setting set acme --email ops@example.com --directory ${directory} --ca-file ${folder}/acme.pem`,
-  );
+  acmeDirectory = directory;
 }
 
 async function signIn(user: string, host: string): Promise<void> {
@@ -130,6 +128,11 @@ async function openShop(): Promise<void> {
     shoal db create shop/db --engine postgres --version 15
     shoal db link shop/db shop`);
   await delegate();
+  await laptop(
+    `shoal setting set acme --email ops@example.com --directory ${acmeDirectory} --ca-file ${folder}/acme.pem`,
+  );
+  // Otherwise the route would get a certificate of its own, which the zone's wildcard replaces at any time.
+  await waitFor('the wildcard', async () => /^\*\S+ +acme +Pebble/m.test(await laptop('shoal cert ls')), WAIT_MS);
   await psql('CREATE TABLE orders (n int PRIMARY KEY)');
   const web = {
     image: 'test/python:1',
@@ -230,11 +233,13 @@ describe('the new hosts', { timeout: 600_000 }, () => {
     expect(visits.slice(sinceRemoval).filter((line) => !line.startsWith('ok '))).toEqual([]);
     // Only the database's move fails requests, because this shop does not wait for it.
     const failures = visits.filter((line) => !line.startsWith('ok '));
-    console.log(`${expected.length} orders were acknowledged, and ${failures.length} failed`);
+    console.log(
+      `${expected.length} orders were acknowledged. These failed: ${failures.map((line) => line.split(' ')[1])}`,
+    );
     expect(failures.filter((line) => !line.endsWith(' 502'))).toEqual([]);
     const answer = await laptop(`dig +short ${SHOP}`);
     expect(answer.split('\n').sort()).toEqual(await Promise.all(FRESH.map(ipOf)));
-    expect(await serial()).toBe(before.serial);
+    expect(await serial(), await laptop('shoal cert ls')).toBe(before.serial);
   });
 
   it('accept the logins that were saved for old hosts, and have their audit log', async () => {
