@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RecoveryRange } from '../../../../protocol/schemas/data/database.ts';
+import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { DnsZone } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import { readGuide } from '../../../framework/guide.ts';
 import { RealCluster, runInCluster, spawnInCluster } from '../../../framework/real-cluster.ts';
@@ -131,8 +132,6 @@ async function openShop(): Promise<void> {
   await laptop(
     `shoal setting set acme --email ops@example.com --directory ${acmeDirectory} --ca-file ${folder}/acme.pem`,
   );
-  // Otherwise the route would get a certificate of its own, which the zone's wildcard replaces at any time.
-  await waitFor('the wildcard', async () => /^\*\S+ +acme +Pebble/m.test(await laptop('shoal cert ls')), WAIT_MS);
   await psql('CREATE TABLE orders (n int PRIMARY KEY)');
   const web = {
     image: 'test/python:1',
@@ -143,6 +142,12 @@ async function openShop(): Promise<void> {
   };
   writeFileSync(join(folder, 'compose.yaml'), JSON.stringify({ services: { web }, volumes: { receipts: {} } }));
   await laptop(`cd ${folder}; shoal stack deploy shop --yes`);
+  // Until then, the route may have a certificate of its own, which the zone's wildcard replaces.
+  const hasWildcard = async () => {
+    const all: Certificate[] = JSON.parse(await laptop('shoal cert ls --json'));
+    return all.some(({ name, source }) => name === `*.${ZONE}` && source === 'acme');
+  };
+  await waitFor('the wildcard', hasWildcard, WAIT_MS);
   before.serial = await waitFor('a trusted certificate', serial, WAIT_MS);
 }
 
