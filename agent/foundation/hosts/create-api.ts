@@ -1,22 +1,26 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { isAlive } from '../../../protocol/foundation/host-status.ts';
+import { ALTERNATIVES_MAX } from '../../../protocol/foundation/member-headers.ts';
 import type { HostId, MeshId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Member } from '../../../protocol/schemas/foundation/host.ts';
 import type { MemberRecord } from '../../../protocol/schemas/foundation/member.ts';
 import { revisioned } from '../catalog/api.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import type { WithExtensions } from '../lib/extensions.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import type { HostsApi } from './api.ts';
 import { hostHealthOf } from './core/host-health.ts';
 import { outsidePauseOf } from './core/outside-pause.ts';
 import { tokenView } from './core/tokens.ts';
+import { lastCopies } from './extension-points.ts';
 import type { FeatureGate } from './feature-gate.ts';
 import { hostItem } from './host-item.ts';
 import type { HostView, MeshView } from './mesh-view.ts';
 import { Readiness } from './readiness.ts';
 import { clusterRecords, memberRecords, tokenRecords } from './records.ts';
 
-export interface HostsApiDeps {
+export interface HostsApiDeps extends WithExtensions {
   readonly features: FeatureGate;
   readonly hostId: HostId;
   /** The name of this host. */
@@ -64,6 +68,8 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
       ...pauseFields(),
       catalogFullness: Math.floor(deps.catalog.fullness() * 100) / 100,
     }),
+    alternatives: () => alternativesTo(view, hostId),
+    requireNoLastCopies: (id, signal) => requireNoLastCopies(deps, id, signal),
     hosts: () => view.hosts().map((host) => itemOf(host)),
     host(idOrName) {
       const host = view.hosts().find((each) => each.hostId === idOrName || each.name === idOrName);
@@ -98,6 +104,17 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
   };
 }
 
+/** A removed host sees all others as dead, so it names them anyway. */
+function alternativesTo(view: MeshView, hostId: HostId): string[] {
+  if (view.host(hostId)?.cordoned === false) return [];
+  return view
+    .members()
+    .filter((other) => !other.cordoned && !view.isBehindNat(other.hostId))
+    .toSorted((a, b) => Number(isAlive(b.status)) - Number(isAlive(a.status)))
+    .flatMap((other) => view.apiAddressOf(other.hostId) ?? [])
+    .slice(0, ALTERNATIVES_MAX);
+}
+
 function memberItem(view: MeshView, { name, joinedAt, joinedWith, ...member }: MemberRecord): Member {
   const hostId = member.hostId as HostId;
   const host = view.host(hostId);
@@ -110,4 +127,24 @@ function memberItem(view: MeshView, { name, joinedAt, joinedWith, ...member }: M
     joinedWith,
     ...(member.worker && { worker: member.worker }),
   };
+}
+
+/**
+ * Checks that the mesh loses no data with a host. It looks at the copies that exist now, because a drain proves too little: it may have
+ * left volumes behind or reached its deadline, and the hosts that took its data may have failed since.
+ *
+ * @throws ShoalError conflict, which names the data and says how to keep it
+ */
+async function requireNoLastCopies(
+  { view, extensions }: HostsApiDeps,
+  hostId: HostId,
+  signal: AbortSignal,
+): Promise<void> {
+  const host = view.host(hostId);
+  // The command itself refuses an unknown host, and the last member.
+  if (host === undefined || view.memberIds().every((id) => id === hostId)) return;
+  const found = (await Promise.all(extensions.all(lastCopies).map((find) => find(hostId, signal)))).flat();
+  if (found.length === 0) return;
+  const lines = [msg('hosts.has-last-copies', { host: host.name }), ...found];
+  throw new ShoalError('conflict', msg('common.lines', { lines }));
 }
