@@ -17,6 +17,7 @@ export const dataFiles = {
   apiSocket: (dataDir: string) => join(dataDir, 'api.sock'),
   meshKey: (dataDir: string) => join(dataDir, 'mesh.key'),
   codeCache: (dataDir: string) => join(dataDir, 'code-cache'),
+  crashes: (dataDir: string) => join(dataDir, 'crashes'),
   images: (dataDir: string) => join(dataDir, 'images'),
   /** This path is absolute because Docker bind-mounts files from it. */
   files: (dataDir: string) => resolve(dataDir, 'files'),

@@ -69,6 +69,7 @@ import { assemble } from './assemble.ts';
 import type { AgentConfig } from './config.ts';
 import { listConsoleFiles } from './console-files.ts';
 import { dataFiles, readMeshFile, readMeshKey, writeAdminToken } from './data-dir.ts';
+import { DiskCrashRecorder } from './disk-crash-recorder.ts';
 import { maintainPeers } from './known-peers.ts';
 import { notifySystemd } from './notify-systemd.ts';
 import { openStore } from './open-store.ts';
@@ -117,6 +118,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     const identity = await loadIdentity(dataFiles.identity(config.dataDir));
     const { store, disk } = await openStore({ config, identity, meshId, log, workerName: isWorker ? name : undefined });
     started.defer(() => store.close());
+    const crashRecorder = started.use(new DiskCrashRecorder(dataFiles.crashes(config.dataDir), manifest.version, log));
     if (!isWorker) await refuseDuplicate(config, identity, meshId);
     const clock = systemClock;
     const transport = createLibp2pTransport({
@@ -143,6 +145,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       agentVersion: manifest.version,
       identity,
       store,
+      crashRecorder,
       transport,
       engine,
       machine: createMachine([config.dataDir]),
@@ -213,6 +216,8 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     });
     await services.start();
     started.defer(() => services.stop());
+    // The controllers run from the next timer on, and the first of them may never return.
+    started.defer(startWatchdog(log, crashRecorder.watchdogFile));
     started.defer(collectWhenQuiet(clock));
     started.defer(maintainPeers(config, services.recovery, log));
     if (!isWorker)
@@ -238,7 +243,6 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     if (config.https !== undefined && tls !== undefined)
       started.use(await listenHttps(api.server, config.https, tls, log).catch(httpsFailed));
     if (config.ssh !== undefined && !isWorker) started.use(await listenSsh(config.ssh, services.ssh));
-    started.defer(startWatchdog(log));
     const systemd = started.adopt(notifySystemd(process.env, log), ({ stop }) => stop());
     log.info({ hostId: identity.hostId, meshId, api: config.api, addresses: transport.addresses() }, 'agent started');
     return {

@@ -12,10 +12,12 @@ const PROGRAM = join(import.meta.dirname, '../../bin/shoal-watchdog');
 /**
  * Starts a watchdog that kills this process if its event loop hangs. Containers are not affected. Returns a function that stops it.
  * The watchdog is a shell script, because a thread would take ten times the memory.
+ *
+ * @param signFile the file that it creates first, so that the next process can tell its kill from any other
  */
-export function startWatchdog(log: Log, hungMs: number = HUNG_MS): () => void {
+export function startWatchdog(log: Log, signFile: string, hungMs: number = HUNG_MS): () => void {
   const periodMs = hungMs / CHECKS;
-  const args = [process.pid, periodMs / 1_000, CHECKS].map(String);
+  const args = [process.pid, periodMs / 1_000, CHECKS, signFile].map(String);
   const child = spawn(PROGRAM, args, { stdio: ['pipe', 'ignore', 'inherit'], env: {} });
   const timer = setInterval(() => child.stdin.write('\n'), periodMs * 0.8).unref();
   const onEnd = (reason: unknown) => {

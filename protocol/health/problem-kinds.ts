@@ -29,6 +29,7 @@ export const problemKinds = {
   'certificate.expiring': 'warning',
   'certificate.failed': 'warning',
   'controller.failing': 'warning',
+  'controller.skipped': 'warning',
   'database.mismatch': 'critical',
   'database.replica-missing': 'warning',
   'database.writes-wait': 'critical',

@@ -57,6 +57,13 @@ export const problems = {
   'problems.link-postgres':
     'Add PostgreSQL with: shoal db create {stack}/postgres --engine postgres. Then link it with: shoal db link {stack}/postgres {stack}/{app} --env {env}',
   'problems.deploy-again': 'If you still want its changes, deploy again',
+  'problems.key-skipped':
+    'The controller {controller} is skipped on {hosts}, because it ended the agent three times in a row: {reason}',
+  'problems.died-of-loop': 'it did not return within 30 seconds',
+  'problems.died-of-memory': 'it exhausted the memory',
+  'problems.died-of-exception': 'it threw an uncaught exception',
+  'problems.fix-skipped-key':
+    'This is a bug in Shoal. Undo the last change to what the problem names, delete it, or upgrade Shoal. It is tried again after that, and every hour. Report the bug with a support bundle',
   'problems.fix-app': 'Correct what the output of the app names, or roll back to a version that worked',
   'problems.fix-target': 'Make the backup target reachable, or correct its address and keys',
   'problems.replace-backup': 'Check the disks of the hosts, take a new backup, and then delete the affected ones',

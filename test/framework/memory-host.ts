@@ -4,6 +4,7 @@ import type { FakeRestic } from '../../agent/data/backups/places/restic/restic-f
 import { FakeMaintainer } from '../../agent/fleet/reboots/maintainer-fake.ts';
 import { FakeInstallation } from '../../agent/fleet/releases/installation-fake.ts';
 import type { FakeEngine } from '../../agent/foundation/docker/engine-fake.ts';
+import { FakeCrashRecorder } from '../../agent/foundation/lib/controllers/crash-recorder-fake.ts';
 import { canonicalJson } from '../../agent/foundation/lib/core/canonical-json.ts';
 import { FakeFolder } from '../../agent/foundation/lib/folder-fake.ts';
 import type { FakeIdentity } from '../../agent/foundation/mesh/identity-fake.ts';
@@ -43,6 +44,7 @@ export class MemoryHost {
   /** Its HTTP proxy, which also outlives the agent. */
   readonly proxy = new FakeProxy();
   readonly installation = new FakeInstallation();
+  readonly crashRecorder = new FakeCrashRecorder();
   readonly maintainer = new FakeMaintainer();
   readonly meter: FakeUsageMeter;
   readonly volumeFiles: FakeVolumeFiles;

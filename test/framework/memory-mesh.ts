@@ -349,6 +349,7 @@ export class MemoryMesh {
   /** Kills the agent, like kill -9. The host's engine, disk and containers are not affected. */
   kill(number: number): void {
     const host = this.host(number);
+    if (host.agent !== undefined) host.crashRecorder.die();
     host.agent?.process.kill();
     host.volumeFiles.kill();
     host.restic.kill();
@@ -408,6 +409,7 @@ export class MemoryMesh {
       agentVersion: this.#options.agentVersion,
       identity: host.identity,
       store,
+      crashRecorder: host.crashRecorder.open(this.#options.agentVersion),
       transport: this.#prepared === undefined ? links : process.wrap(links, { send }, ['addresses']),
       engine: process.wrap(host.engine),
       machine: host.machine,

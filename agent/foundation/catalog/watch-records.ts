@@ -18,7 +18,7 @@ export const watchRecords =
     catalog.onChange((changed) => {
       for (const stored of changed) {
         const key = parseHistoryKey(stored)?.of ?? stored;
-        if (kinds.some((kind) => kind.owns(key))) onChange(() => keysOf(key));
+        if (kinds.some((kind) => kind.owns(key))) onChange(() => keysOf(key), 'record');
       }
     });
   };

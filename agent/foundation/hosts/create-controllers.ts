@@ -8,6 +8,7 @@ import type { Clock } from '../lib/clock.ts';
 import type { Condition } from '../lib/controllers/controller.ts';
 import { watch } from '../lib/controllers/controller.ts';
 import { ControllerRuntime } from '../lib/controllers/controller-runtime.ts';
+import type { KeyGuard } from '../lib/controllers/key-guard.ts';
 import type { Log } from '../lib/log.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import { describeFailure } from './controller-health.ts';
@@ -20,6 +21,7 @@ interface ControllersDeps extends MeshServices, EventsServices, Pick<CatalogServ
   readonly hostId: HostId;
   readonly view: MeshView;
   readonly hostChanges: HostChanges;
+  readonly guard: KeyGuard;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -37,6 +39,7 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
   const runtime = new ControllerRuntime({
     clock,
     log,
+    guard: deps.guard,
     isSteward: (key) => view.isSteward(hostId, key),
     holds: (condition) => conditions[condition](),
     isCatchingUp: () => !mesh.isCaughtUp(),

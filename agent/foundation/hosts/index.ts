@@ -11,6 +11,7 @@ import { commandCheck, commandHandler, extraWrites } from '../catalog/extension-
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import { idleControllers } from '../lib/controllers/controller.ts';
+import { KeyGuard, type KeyGuardDeps } from '../lib/controllers/key-guard.ts';
 import type { Implementations } from '../lib/extensions.ts';
 import { gauge } from '../lib/module.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
@@ -79,7 +80,7 @@ export const hostsModule = {
   },
 };
 
-export type HostsAdapters = Pick<NatDetectorDeps, 'natSettings'>;
+export type HostsAdapters = Pick<NatDetectorDeps, 'natSettings'> & Pick<KeyGuardDeps, 'crashRecorder' | 'agentVersion'>;
 /** A function of the later `network` module. */
 export type HostsUpcalls = Required<Pick<MeshViewDeps, 'tunnelAddressOf'>>;
 
@@ -106,7 +107,8 @@ export function createHostsModule(base: HostsModuleDeps) {
   const hostChanges = new HostChanges(deps);
   const join = new JoinService(deps);
   const tokens = new TokenIssuer({ ...deps, addresses: () => transport.addresses() });
-  const controllers = createControllers({ ...deps, hostChanges });
+  const guard = new KeyGuard(base);
+  const controllers = createControllers({ ...deps, hostChanges, guard });
   const api = createHostsApi(deps, serveControllerChecks(controllers, deps.calls, view));
   const memberControllers = base.isWorkerHost ? idleControllers : controllers;
   const checkClock = defineClockCheck(memberControllers, deps);
@@ -138,6 +140,7 @@ export function createHostsModule(base: HostsModuleDeps) {
       view,
       hostChanges,
       controllers,
+      skippedKeys: { list: () => controllers.skipped(), changed: guard.changed },
       hostsApi: api,
       checkOwnAddresses: () => natDetector.checkAddresses(),
       joinTokens: tokens,

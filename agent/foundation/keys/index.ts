@@ -74,7 +74,7 @@ export function createKeysModule(deps: KeyRotationDeps & HostsServices & Operati
       watch(cipher.keyAdded),
       watch(hostChanges.liveness),
       watch(hostChanges.members),
-      (onChange) => catalog.onChange((keys) => onChange(() => keys.filter((key) => rotation.isStale(key)))),
+      (onChange) => catalog.onChange((keys) => onChange(() => keys.filter((key) => rotation.isStale(key)), 'record')),
     ],
     keys: () => (rotation.hasRotated ? rotation.staleRecords() : []),
     stewardKey: () => STEWARD_KEY,

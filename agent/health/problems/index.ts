@@ -1,5 +1,6 @@
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { problemCheck } from '../../foundation/hosts/extension-points.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { gauge } from '../../foundation/lib/module.ts';
 import { laterMetric } from '../../inspection/metrics/extension-points.ts';
@@ -20,16 +21,28 @@ import { silenceCommands } from './silences/commands.ts';
 import { activeSilences } from './silences/core/silences.ts';
 import { silenceRecords } from './silences/records.ts';
 import { silenceRoutes } from './silences/routes.ts';
+import { findSkippedKeys, reportSkippedKeys } from './skipped-keys.ts';
 
 export const problemsModule = {
   records: [startsRecord, silenceRecords],
   commands: silenceCommands,
   routes: [problemRoutes, silenceRoutes],
-  adds: { alertReport: hostReport('alerts'), measured: problemCheck, events: problemCheck, problemGauge: laterMetric },
+  adds: {
+    alertReport: hostReport('alerts'),
+    skippedKeysReport: hostReport('skippedKeys'),
+    measured: problemCheck,
+    skippedKeys: problemCheck,
+    events: problemCheck,
+    problemGauge: laterMetric,
+  },
 };
 
 /** Creates the list of problems that every view shows, and the monitor of this host. */
-export function createProblemsModule(deps: ProblemListDeps & HostMonitorDeps & Omit<PresenterDeps, 'list'>) {
+export function createProblemsModule(
+  deps: ProblemListDeps & HostMonitorDeps & Omit<PresenterDeps, 'list'> & Pick<HostsServices, 'skippedKeys'>,
+) {
+  // This is apart from the monitor, which workers do not run, and whose own key may be the one that is skipped.
+  deps.skippedKeys.changed.on(() => deps.hostRecordChanged());
   const monitor = new HostMonitor(deps);
   const list = new ProblemList(deps);
   const { present, samples, ...forChannels } = createPresenter({ ...deps, list });
@@ -40,7 +53,9 @@ export function createProblemsModule(deps: ProblemListDeps & HostMonitorDeps & O
   const labels = ['kind', 'severity', 'stack', 'app', 'host'];
   const adds: Implementations<typeof problemsModule.adds> = {
     alertReport: () => monitor.report,
+    skippedKeysReport: () => reportSkippedKeys(deps.skippedKeys.list()),
     measured: findRaised,
+    skippedKeys: findSkippedKeys,
     events: createEventCheck(deps.catalog),
     problemGauge: gauge('shoal_problems', 'The problems of the whole mesh, with their effects', samples, labels),
   };

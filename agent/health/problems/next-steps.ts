@@ -76,6 +76,7 @@ export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
   'certificate.expiring': () => ({ operation: 'listCertificates' }),
   'certificate.failed': () => ({ operation: 'retryAcmeOrders' }),
   'controller.failing': onHost('journalctl -u shoal'),
+  'controller.skipped': () => ({ operation: 'exportSupportBundle' }),
   'database.mismatch': showDatabase,
   'database.replica-missing': showReplicas,
   'database.writes-wait': showReplicas,
@@ -146,6 +147,7 @@ const adviceByKind: Readonly<Partial<Record<ProblemKind, Message>>> = {
   'backup.overdue': msg('problems.fix-backup'),
   'backup.prune-failed': msg('problems.fix-target'),
   'backup.unreachable': msg('problems.fix-target'),
+  'controller.skipped': msg('problems.fix-skipped-key'),
   'host.lost': msg('problems.start-host'),
   'host.shut-down': msg('problems.start-host'),
 };

@@ -25,7 +25,7 @@ export function defineStackCleanup(deps: StacksDeps): void {
   const lost = historyOf(stackRecords.prefix());
   const conflicts: Watch = (onChange) =>
     catalog.onChange((keys) => {
-      for (const key of keys) if (key.startsWith(lost)) onChange(() => key.slice(lost.length).split('/', 1));
+      for (const key of keys) if (key.startsWith(lost)) onChange(() => key.slice(lost.length).split('/', 1), 'record');
     });
   const deletedContent = watchRecords(catalog, [chunkRecords], (key) =>
     catalog.record(key)?.deleted ? key.split('/').slice(1, 2) : [],

@@ -51,7 +51,7 @@ export function defineRepairs(deps: RepairsDeps, records: RepairView): void {
   };
   const watchCatalog: Watch = (onChange) =>
     catalog.onChange((keys) => {
-      for (const key of keys) onChange(() => affectedBy(key));
+      for (const key of keys) onChange(() => affectedBy(key), 'record');
     });
   controllers.define({
     name: 'app-repairs',

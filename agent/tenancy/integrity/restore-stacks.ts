@@ -26,7 +26,7 @@ export function restoreStacks(deps: RepairsDeps, records: RepairView): void {
   };
   const watchCatalog: Watch = (onChange) =>
     catalog.onChange((keys) => {
-      for (const key of keys) onChange(() => affectedBy(key));
+      for (const key of keys) onChange(() => affectedBy(key), 'record');
     });
   const restoring = (stack: string): Write[] => {
     const key = stackRecords.key(stack);

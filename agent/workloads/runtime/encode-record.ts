@@ -30,7 +30,7 @@ export function encodeRecord(record: HostRecord, teamOf?: (stack: string) => str
   const containers = entries.map((entry) => (chosen.has(entry) ? entry.short : entry.full));
   const shortened = canonicalJson({ ...record, containers });
   if (excessOf(shortened) <= 0) return shortened;
-  const { inventory: _inventory, proxy: _proxy, alerts: _alerts, ...rest } = record;
+  const { inventory: _inventory, proxy: _proxy, alerts: _alerts, skippedKeys: _skippedKeys, ...rest } = record;
   return canonicalJson({ ...rest, containers, images: [], unmanaged: [] });
 }
 

@@ -60,5 +60,6 @@ export function extendedOptions({ extensions }: WithExtensions) {
     witnessReport: () => extensions.one(hostReport('witnessed'))(),
     proxyReport: () => extensions.one(hostReport('proxy'))(),
     alertReport: () => extensions.one(hostReport('alerts'))(),
+    skippedKeysReport: () => extensions.one(hostReport('skippedKeys'))(),
   } satisfies Partial<HostAgentOptions>;
 }

@@ -145,7 +145,7 @@ export const volumeQuota = defineProvider<NonNullable<HostAgentOptions['volumeQu
 });
 
 /** Call `hostRecordChanged` when the result has changed. */
-export const hostReport = <Key extends 'network' | 'paths' | 'witnessed' | 'proxy' | 'alerts'>(
+export const hostReport = <Key extends 'network' | 'paths' | 'witnessed' | 'proxy' | 'alerts' | 'skippedKeys'>(
   ...keys: readonly Key[]
 ) =>
   defineProvider<() => HostRecord[Key] | undefined>({

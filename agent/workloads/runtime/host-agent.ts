@@ -253,6 +253,7 @@ export class HostAgent implements HostService {
       witnessed: this.#options.witnessReport?.(),
       paths: this.#options.pathReport?.(),
       alerts: this.#options.alertReport?.(),
+      skippedKeys: this.#options.skippedKeysReport?.(),
       volumePlugins: this.#options.containerVolumes?.()?.pluginReport(),
     });
     return this.#state.engine === 'unknown' ? { ...record, containers: [...this.#previousContainers] } : record;

@@ -3,6 +3,7 @@ import { GPUS_LABEL } from '../../../protocol/foundation/worker-labels.ts';
 import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { SharedNetworks } from '../../../protocol/schemas/fleet/adoption.ts';
+import type { SkippedKey } from '../../../protocol/schemas/foundation/controller-failure.ts';
 import type { ContainerState, HostBlobs, PullProgress } from '../../../protocol/schemas/foundation/host.ts';
 import type { AlertReport } from '../../../protocol/schemas/health/alert.ts';
 import type { PathReport } from '../../../protocol/schemas/traffic/nat-paths.ts';
@@ -119,6 +120,7 @@ export interface HostAgentOptions {
   /** Returns what is wrong with this host's proxy, for the host record. */
   readonly proxyReport?: () => ProxyReport | undefined;
   readonly alertReport?: () => AlertReport | undefined;
+  readonly skippedKeysReport?: () => SkippedKey[] | undefined;
   readonly networkReport?: () => NetworkReport | undefined;
   readonly witnessReport?: () => HostId[] | undefined;
   readonly pathReport?: () => PathReport | undefined;

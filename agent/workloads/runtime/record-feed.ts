@@ -50,6 +50,7 @@ export interface HostRecordInput {
   readonly paths?: HostRecord['paths'];
   readonly witnessed?: HostRecord['witnessed'];
   readonly alerts?: HostRecord['alerts'];
+  readonly skippedKeys?: HostRecord['skippedKeys'];
   readonly volumePlugins?: HostRecord['volumePlugins'];
 }
 
@@ -87,6 +88,7 @@ export function buildRecord(input: HostRecordInput): HostRecord {
     ...(input.paths && { paths: input.paths }),
     ...(input.witnessed?.[0] && { witnessed: input.witnessed }),
     ...(input.alerts === undefined ? {} : { alerts: input.alerts }),
+    ...(input.skippedKeys?.[0] && { skippedKeys: input.skippedKeys }),
     ...(input.volumePlugins?.length ? { volumePlugins: input.volumePlugins } : {}),
   };
 }

@@ -23,6 +23,7 @@ import {
   OperationIdSchema,
   Timestamp,
 } from './common.ts';
+import { SKIPPED_KEYS_MAX, SkippedKey } from './controller-failure.ts';
 import { DeployRef } from './deploy-ref.ts';
 import { Health, HostFault } from './health.ts';
 import { HostInventory } from './host-inventory.ts';
@@ -251,6 +252,7 @@ export const HostRecord = Type.Object(
     witnessed: Type.Optional(Type.Array(HostIdSchema, { maxItems: limits.members })),
     volumePlugins: Type.Optional(PluginReport),
     alerts: Type.Optional(AlertReport),
+    skippedKeys: Type.Optional(Type.Array(SkippedKey, { maxItems: SKIPPED_KEYS_MAX })),
     /** The workers whose uplink this member is. */
     workers: Type.Optional(Type.Array(HostIdSchema, { maxItems: limits.members })),
   },

@@ -66,6 +66,8 @@ export function* faultsOfList(listed: readonly HealthProblem[]): Generator<Doubt
     for (const other of listed.filter((each) => each !== one && repeats(one, each)))
       yield { kind: `${one.kind} repeats ${other.kind}`, detail: `${one.id} and ${other.id}` };
   for (const { id, kind, next, lastResort } of listed.flatMap((each) => [each, ...each.effects])) {
+    // All kills of the simulation come from outside.
+    if (kind === 'controller.skipped') yield { kind: 'a key is skipped without cause', detail: id };
     if (canLoseData(next)) yield { kind: `the step of ${kind} can lose data`, detail: JSON.stringify(next) };
     if (lastResort && !lastResort.detail.includes('discards'))
       yield { kind: `${kind} does not say what is discarded`, detail: lastResort.detail };

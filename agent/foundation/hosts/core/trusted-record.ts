@@ -58,7 +58,7 @@ export function falseClaimsIn(record: HostRecord, { name, labels }: WorkerFacts)
 export function trustedRecord(record: HostRecord, { name, labels, assignments, subnet }: WorkerFacts): HostRecord {
   const zone = labels.zone ?? '';
   const detected = Object.entries(record.labels).filter(([label]) => MACHINE_LABELS.includes(label));
-  const { inventory, isShuttingDown, network, paths, volumePlugins } = record;
+  const { inventory, isShuttingDown, network, paths, volumePlugins, skippedKeys } = record;
   const capacity = trustedCapacity(record.capacity, memoryLimitOf(labels));
   return {
     hostId: record.hostId,
@@ -86,6 +86,7 @@ export function trustedRecord(record: HostRecord, { name, labels, assignments, s
     ...(network && { network }),
     ...(paths && { paths }),
     ...(volumePlugins && { volumePlugins }),
+    ...(skippedKeys && { skippedKeys }),
   };
 }
 

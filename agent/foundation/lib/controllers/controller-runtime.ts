@@ -1,5 +1,6 @@
 import { countClockSteps } from '../elapsed.ts';
 import type { Controller, ControllerDefinition, Controllers } from './controller.ts';
+import type { FatalKey } from './core/fatal-keys.ts';
 import type { KeyFailuresDeps } from './key-failures.ts';
 import { WorkQueue, type WorkQueueDeps } from './work-queue.ts';
 
@@ -10,7 +11,8 @@ const CLOCK_CHECK_MS = 5_000;
 const STOP_TIMEOUT_MS = 5_000;
 
 /** Outside a mesh, every key is this process's own, and every condition holds. */
-type ControllerRuntimeDeps = KeyFailuresDeps & Partial<Pick<WorkQueueDeps, 'isSteward' | 'holds' | 'isCatchingUp'>>;
+type ControllerRuntimeDeps = KeyFailuresDeps &
+  Partial<Pick<WorkQueueDeps, 'isSteward' | 'holds' | 'isCatchingUp' | 'guard'>>;
 
 /** Runs all controllers of a process. */
 export class ControllerRuntime implements Controllers {
@@ -42,6 +44,7 @@ export class ControllerRuntime implements Controllers {
       // Delays until a time of day, such as a cron job's next tick, are now wrong.
       for (const queue of this.#queues.values()) queue.wakeAll();
     });
+    this.#deps.guard?.start();
     for (const queue of this.#queues.values()) queue.start();
   }
 
@@ -57,6 +60,7 @@ export class ControllerRuntime implements Controllers {
     const cancel = clock.after(STOP_TIMEOUT_MS, timeout.resolve);
     await Promise.race([Promise.all(stops), timeout.promise]);
     cancel();
+    this.#deps.guard?.stop();
     if (running.size > 0) log.warn({ controllers: [...running] }, 'controllers did not stop in time');
   }
 
@@ -68,6 +72,15 @@ export class ControllerRuntime implements Controllers {
 
   queues(): WorkQueue[] {
     return [...this.#queues.values()];
+  }
+
+  /** Lists the keys that this host is in charge of, and skips because they keep ending its agent. */
+  skipped(): (FatalKey & { readonly stewardKey: string | undefined })[] {
+    return (this.#deps.guard?.skipped() ?? []).flatMap((each) => {
+      // An upgrade may have removed the controller.
+      const queue = this.#queues.get(each.controller);
+      return queue === undefined ? [] : { ...each, stewardKey: queue.stewardKeyOf(each.key) };
+    });
   }
 
   #checkBlockedLater(): void {

@@ -18,8 +18,11 @@ export type Condition = 'synced' | 'host-records' | 'connected' | 'majority' | '
 /** The keys that a change affects. */
 export type Affected = readonly string[] | ReadonlySet<string> | 'all';
 
-/** Subscribes to a source of changes. The runtime calls `affected` at once, so that it can catch an exception. */
-export type Watch = (onChange: (affected: () => Affected) => void) => void;
+/**
+ * Subscribes to a source of changes. The runtime calls `affected` at once, so that it can catch an exception.
+ * The source `record` means that a catalog record has changed. Only that retries a key which was skipped for ending the agent.
+ */
+export type Watch = (onChange: (affected: () => Affected, source?: 'record') => void) => void;
 
 /** Without a delay, the key rests until something changes, or until the next resync. */
 // biome-ignore lint/suspicious/noConfusingVoidType: a reconciler that never requeues returns nothing
@@ -43,7 +46,8 @@ export interface ControllerDefinition {
   readonly retry?: { readonly firstMs: number; readonly maxMs: number };
   /**
    * Brings one key to its desired state. The key may no longer exist. Any exception fails only this key, which is retried, and reported
-   * after a minute. To wait for something that is expected to take long, return a delay instead.
+   * after a minute. To wait for something that is expected to take long, return a delay instead. A key that ends the agent three
+   * times in a row, as with an endless loop, is skipped: see `key-guard.ts`.
    *
    * @param signal aborts when the agent stops, the key gets another steward, or a required condition ends
    */

@@ -1,12 +1,13 @@
 import type { Affected, Condition, Controller, ControllerDefinition } from './controller.ts';
 import { KeyFailures, type KeyFailuresDeps } from './key-failures.ts';
+import type { KeyGuard } from './key-guard.ts';
 
 /** Catches a change that no watch has seen. It is the only periodic work. */
 const RESYNC_MS = 600_000;
 const DEFAULT_CONCURRENCY = 16;
 /** How long a key waits after a failed run during which it was woken. */
 const WOKEN_RETRY_MS = 1_000;
-/** The key under which a failure of `keys` or of a watch is reported. */
+/** The key under which a failure of `keys` or of a watch is reported, and under which `keys` is skipped if it ends the agent. */
 const LISTING = '*';
 
 export interface WorkQueueDeps extends KeyFailuresDeps {
@@ -16,6 +17,8 @@ export interface WorkQueueDeps extends KeyFailuresDeps {
   readonly isCatchingUp?: () => boolean;
   /** Called when keys wait for a condition. */
   readonly onBlocked: () => void;
+  /** Only the agent has one. */
+  readonly guard?: KeyGuard;
 }
 
 type Timer = { readonly dueMs: number; readonly cancel: () => void };
@@ -41,11 +44,14 @@ export class WorkQueue implements Controller {
     this.definition = definition;
     this.#deps = deps;
     this.failures = new KeyFailures(definition, deps);
-    for (const subscribe of definition.watches ?? []) subscribe((affected) => this.#onChange(affected));
+    for (const subscribe of definition.watches ?? []) subscribe((affected, source) => this.#onChange(affected, source));
   }
 
   start(): void {
     this.#phase = 'started';
+    // The first listing releases those that are gone, or have another steward.
+    for (const { controller, key } of this.#deps.guard?.skipped() ?? [])
+      if (controller === this.definition.name && key !== LISTING) this.#owned.add(key);
     this.wakeAll();
   }
 
@@ -93,15 +99,28 @@ export class WorkQueue implements Controller {
       this.#due.delete(key);
       this.#keyTimers.get(key)?.cancel();
       this.#keyTimers.delete(key);
-      if (!this.#isOwn(key)) continue;
+      if (!this.#isOwn(key) || this.#postponeIfSkipped(key)) continue;
       const abort = new AbortController();
       this.#running.set(key, { abort, done: this.#run(key, abort.signal) });
     }
   }
 
-  #onChange(affected: () => Affected): void {
+  /** Returns the catalog key whose steward reconciles a key, if it has one. */
+  stewardKeyOf(key: string): string | undefined {
+    try {
+      return key === LISTING ? undefined : this.definition.stewardKey?.(key);
+    } catch {
+      // `#isOwn` reports the failure.
+      return undefined;
+    }
+  }
+
+  #onChange(affected: () => Affected, source: 'record' | undefined): void {
     try {
       const keys = affected();
+      const isAffected = (key: string) => keys === 'all' || key === LISTING || [...keys].includes(key);
+      // Only a listing retries a listing that was skipped.
+      if (source === 'record' && this.#deps.guard?.noteChange(this.definition.name, isAffected)) this.wakeAll();
       if (keys === 'all') this.wakeAll();
       else for (const key of keys) this.wake(key);
     } catch (error) {
@@ -122,8 +141,13 @@ export class WorkQueue implements Controller {
     const isAll = this.#listing === 'all';
     const failedBefore = this.failures.total;
     this.#listing = undefined;
+    const skippedMs = this.#deps.guard?.admit(this.#named(LISTING)) ?? 0;
+    if (skippedMs > 0) {
+      this.#listAfter('all', skippedMs);
+      return;
+    }
     try {
-      const keys = new Set(this.definition.keys?.() ?? ['']);
+      const keys = this.#guarded(LISTING, () => new Set(this.definition.keys?.() ?? ['']));
       for (const key of keys) if ((isAll || !this.#owned.has(key)) && this.#isOwn(key)) this.#due.add(key);
       for (const key of this.#owned)
         if (![keys, this.#due, this.#running, this.#keyTimers].some((each) => each.has(key))) this.#release(key);
@@ -132,6 +156,24 @@ export class WorkQueue implements Controller {
     } catch (error) {
       this.#listAfter('all', this.failures.add(LISTING, error));
     }
+    this.#deps.guard?.ended(this.#named(LISTING));
+  }
+
+  #postponeIfSkipped(key: string): boolean {
+    const delayMs = this.#deps.guard?.admit(this.#named(key)) ?? 0;
+    if (delayMs === 0) return false;
+    this.#owned.add(key);
+    this.wake(key, delayMs);
+    return true;
+  }
+
+  #guarded<T>(key: string, work: () => T): T {
+    const { guard } = this.#deps;
+    return guard === undefined ? work() : guard.run(this.#named(key), work);
+  }
+
+  #named(key: string) {
+    return { controller: this.definition.name, key };
   }
 
   /** Never rejects. */
@@ -142,7 +184,7 @@ export class WorkQueue implements Controller {
     try {
       // The caller first registers the run.
       await Promise.resolve();
-      delayMs = (await this.definition.reconcile(key, signal))?.requeueAfterMs;
+      delayMs = (await this.#guarded(key, () => this.definition.reconcile(key, signal)))?.requeueAfterMs;
       this.failures.clear(key);
     } catch (error) {
       if (!signal.aborted) delayMs = this.failures.add(key, error);
@@ -150,6 +192,7 @@ export class WorkQueue implements Controller {
       if (delayMs !== undefined && this.#due.delete(key)) delayMs = Math.min(delayMs, WOKEN_RETRY_MS);
     }
     this.#running.delete(key);
+    this.#deps.guard?.ended(this.#named(key));
     if (!this.#owned.has(key)) this.#release(key);
     if (signal.aborted) this.wake(key);
     else if (delayMs !== undefined) this.wake(key, Math.max(1, delayMs));
@@ -161,6 +204,7 @@ export class WorkQueue implements Controller {
     this.#running.get(key)?.abort.abort();
     if (this.#running.has(key)) return;
     this.failures.clear(key);
+    this.#deps.guard?.release(this.#named(key));
     try {
       this.definition.forget?.(key);
     } catch (error) {

@@ -40,7 +40,7 @@ export function defineBucketUploads(deps: BucketUploadsDeps): void {
   deps.controllers.define({
     name: 'bucket-uploads',
     watches: [
-      (onChange) => images.onChange((repository) => onChange(() => changed([repository]))),
+      (onChange) => images.onChange((repository) => onChange(() => changed([repository]), 'record')),
       watch(objects.bucketsChanged, () => changed(images.repositories())),
       watch(objects.objectChanged, (digest) =>
         objects.needsUpload(digest) ? changed(images.candidatesFor(digest)) : [],

@@ -83,7 +83,9 @@ export class Replicator implements ReplicationPlatform {
           return [nameIn(key)];
         }),
         (onChange) =>
-          images.onChange((name) => onChange(() => (records.get(replicationRecords.key(name)) ? [name] : []))),
+          images.onChange((name) =>
+            onChange(() => (records.get(replicationRecords.key(name)) ? [name] : []), 'record'),
+          ),
       ],
       keys: () => [
         ...catalog.keys(replicationRecords.prefix()).map(nameIn),

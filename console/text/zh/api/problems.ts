@@ -51,6 +51,12 @@ export const problems: Record<keyof typeof english, string> = {
   'problems.link-postgres':
     '添加 PostgreSQL：shoal db create {stack}/postgres --engine postgres。然后关联它：shoal db link {stack}/postgres {stack}/{app} --env {env}',
   'problems.deploy-again': '如果仍需要这些更改，请重新部署',
+  'problems.key-skipped': '{hosts} 已跳过控制器 {controller}，因为它连续三次导致代理终止：{reason}',
+  'problems.died-of-loop': '它在 30 秒内没有返回',
+  'problems.died-of-memory': '它耗尽了内存',
+  'problems.died-of-exception': '它抛出了未捕获的异常',
+  'problems.fix-skipped-key':
+    '这是 Shoal 的缺陷。请撤销对问题所指对象的最近一次更改、删除该对象，或升级 Shoal。之后会重试，并且每小时也会重试一次。请附上支持包报告此缺陷',
   'problems.fix-app': '请修正应用输出中指出的问题，或回滚到正常的版本',
   'problems.fix-target': '请恢复备份目标的连接，或更正其地址和密钥',
   'problems.replace-backup': '请检查主机的磁盘，创建新备份，然后删除受影响的备份',
