@@ -74,7 +74,7 @@ describe('blame', () => {
 describe('skipping', () => {
   const die = (keys: readonly FatalKey[], key: string) =>
     addDeath(keys, { ...keyNamed(key), cause: 'loop' }, { diedAtMs: 0, agentVersion: '1' });
-  const after = (deaths: string) => [...deaths].reduce(die, []);
+  const afterDeaths = (deaths: string) => [...deaths].reduce(die, []);
   const skippedIn = (keys: readonly FatalKey[]) => keys.filter(isSkipped).map(({ key }) => key);
   const delayOf = ([key]: readonly FatalKey[], facts = {}) =>
     key &&
@@ -87,16 +87,16 @@ describe('skipping', () => {
     ['abc', []],
     ['ababab', ['a', 'b']],
   ])('after deaths in %s, skips %j', (deaths, skipped) => {
-    expect(skippedIn(after(deaths))).toEqual(skipped);
+    expect(skippedIn(afterDeaths(deaths))).toEqual(skipped);
   });
 
   it('skips a key that seemed to have recovered at its next death', () => {
-    const recovered = after('aaa').map(asSuspect);
+    const recovered = afterDeaths('aaa').map(asSuspect);
     expect([skippedIn(recovered), skippedIn(die(recovered, 'a'))]).toEqual([[], ['a']]);
   });
 
   it('retries hourly, after a change and after an upgrade, but not in the first minute in charge', () => {
-    const keys = after('aaa');
+    const keys = afterDeaths('aaa');
     expect([
       delayOf(keys),
       delayOf(keys, { sinceDeathMs: 60 * MINUTE_MS }),
@@ -108,7 +108,7 @@ describe('skipping', () => {
   });
 
   it('waits longer after each change that did not help, until the records rest', () => {
-    let keys = after('aaa');
+    let keys = afterDeaths('aaa');
     const delays = Array.from({ length: 7 }, () => {
       keys = die(changed(keys), 'a');
       return delayOf(changed(keys));
