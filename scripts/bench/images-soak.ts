@@ -11,16 +11,21 @@ import { heapGrowth, snapshotHeaps } from './lib/heap/growth.ts';
 import { Churn } from './lib/images/churn.ts';
 import { bytesIn, wrongBlobs } from './lib/images/stored-blobs.ts';
 import { isQuick, median, round, spread, table, writeResults } from './lib/results.ts';
+import { dockerFigures, type Figures, folderFigures, overTime, processFigures, secondHalf } from './lib/soak/usage.ts';
+import { Workload } from './lib/soak/workload.ts';
 
 /**
- * Runs pushes, pulls, deletes and garbage collection for a long time. Memory and disk use should be level after the first quarter,
- * and every stored blob should match its digest. `grown` compares heap snapshots of the last host at half time and at the end:
- * growth outside the catalog and compiled code suggests a leak. A snapshot inflates memory use, so that host's memory is not sampled.
+ * Runs pushes, pulls, deletes, garbage collection, deploys, jobs, backups and visitors for a long time. `secondHalf` has the growth of
+ * all Shoal processes and of Docker's objects, and `foldersKiB` the size of each folder of the data directory over time. Samples are
+ * taken between rounds of work, so that they are comparable. Every stored blob should match its digest.
+ *
+ * `grown` compares heap snapshots of the last host at half time and at the end:
+ * growth outside the catalog and compiled code suggests a leak. A snapshot inflates memory use, so that host's processes are not sampled.
  */
 const HOSTS = 3;
 const MINUTES = Number(process.env.BENCH_MINUTES ?? (isQuick ? 2 : 30));
-const SAMPLE_EVERY_MS = isQuick ? 5_000 : 20_000;
-const COLLECT_EVERY_MS = 20_000;
+/** A round takes longer if its deploy, job and backup do. */
+const ROUND_MS = isQuick ? 5_000 : 20_000;
 const GRACE_MS = 10_000;
 const FAILED_MAX = 100;
 /** Deleted blobs stay for up to 90 seconds. At this pace they take half of the quota, and the cache fills the rest. */
@@ -37,6 +42,9 @@ interface Sample {
   /** Number of catalog records. */
   readonly records: readonly number[];
   readonly diskMiB: readonly number[];
+  readonly processes: Figures;
+  readonly docker: Figures;
+  readonly foldersKiB: Figures;
 }
 
 /** A round that failed. */
@@ -85,6 +93,9 @@ async function takeSample(cluster: RealCluster, atS: number): Promise<Sample> {
     heapMiB: contents.map(({ heapBytes }) => round(heapBytes / MiB, 1)),
     records: contents.map(({ records }) => records),
     diskMiB: disks.map((bytes) => round(bytes / MiB, 1)),
+    processes: processFigures(cluster, undisturbed),
+    docker: await dockerFigures(cluster),
+    foldersKiB: await folderFigures(cluster),
   };
 }
 
@@ -102,30 +113,32 @@ function drift(samples: readonly Sample[], valuesOf: (sample: Sample) => readonl
   };
 }
 
-async function soak(cluster: RealCluster, churn: Churn) {
+/** Runs a round of the workload, and turns of the churn until that has ended. */
+async function runRound(churn: Churn, workload: Workload, onError: (error: unknown) => void): Promise<void> {
+  let isOver = false;
+  const working = Promise.all([workload.round().catch(onError), delay(ROUND_MS)]).then(() => {
+    isOver = true;
+  });
+  while (!isOver) await Promise.all([churn.turn().catch(onError), Promise.race([delay(TURN_MS), working])]);
+}
+
+async function soak(cluster: RealCluster, churn: Churn, workload: Workload) {
   const startMs = performance.now();
-  const samples: Sample[] = [];
+  const elapsedS = () => round((performance.now() - startMs) / 1_000);
+  const samples = [await takeSample(cluster, 0)];
   const failed: Failed[] = [];
-  let sampledMs = Number.NEGATIVE_INFINITY;
-  let collectedMs = startMs;
+  const onError = (error: unknown) => {
+    failed.push({ atS: elapsedS(), message: String(error) });
+    console.error(failed.at(-1));
+  };
   let half: string | undefined;
-  for (let nowMs = startMs; nowMs - startMs < MINUTES * 60_000; nowMs = performance.now()) {
-    if (nowMs - sampledMs >= SAMPLE_EVERY_MS) {
-      sampledMs = nowMs;
-      samples.push(await takeSample(cluster, round((nowMs - startMs) / 1_000)));
-      console.error('soak', JSON.stringify(samples.at(-1)), JSON.stringify(churn.done));
-    }
-    if (nowMs - collectedMs >= COLLECT_EVERY_MS) {
-      collectedMs = nowMs;
-      await collect(cluster.host(1), GRACE_MS);
-    }
-    if (nowMs - startMs >= (MINUTES * 60_000) / 2) half ??= await takeHeaps(cluster, 'half');
-    const turn = churn.turn().catch((error: unknown) => {
-      failed.push({ atS: round((nowMs - startMs) / 1_000), message: String(error) });
-      console.error(failed.at(-1));
-      if (failed.length >= FAILED_MAX) throw error;
-    });
-    await Promise.all([turn, delay(TURN_MS)]);
+  using _visitors = workload.startVisitors();
+  while (elapsedS() < MINUTES * 60 && failed.length < FAILED_MAX) {
+    if (elapsedS() >= (MINUTES * 60) / 2) half ??= await takeHeaps(cluster, 'half');
+    await runRound(churn, workload, onError);
+    await collect(cluster.host(1), GRACE_MS).catch(onError);
+    await takeSample(cluster, elapsedS()).then((sample) => samples.push(sample), onError);
+    console.error('soak', JSON.stringify(samples.at(-1)), JSON.stringify({ ...churn.done, ...workload.done }));
   }
   const end = await takeHeaps(cluster, 'end');
   return { samples, failed, grown: heapGrowth(half ?? end, end) };
@@ -140,7 +153,18 @@ try {
   await upstream.introduceTo(cluster.host(1));
   const nodes = await Promise.all(cluster.hosts.map((host) => host.registry()));
   const churn = new Churn(nodes, upstream);
-  const { samples, failed, grown } = await soak(cluster, churn);
+  const workload = new Workload(cluster);
+  await workload.setUp();
+  const { samples, failed, grown } = await soak(cluster, churn, workload);
+  const done = { ...churn.done, ...workload.done };
+  const growth = {
+    processes: secondHalf(samples.map(({ processes }) => processes)),
+    docker: secondHalf(samples.map(({ docker }) => docker)),
+  };
+  const foldersKiB = overTime(
+    samples.map((sample) => sample.foldersKiB),
+    (samples.at(-1)?.atS ?? 0) / 60,
+  );
   await collect(cluster.host(1), 0);
   const verified = await operate(cluster.host(1), '/v1/images/verify', {});
   const stores = await Promise.all(cluster.hosts.map((host) => wrongBlobs(storeOf(cluster, host))));
@@ -159,8 +183,10 @@ try {
     hosts: HOSTS,
     minutes: MINUTES,
     quota: QUOTA,
-    done: churn.done,
+    done,
     failed,
+    secondHalf: growth,
+    foldersKiB,
     times,
     ...results,
     records,
@@ -172,6 +198,10 @@ try {
   table('the worst host', { records });
   for (const [thread, holders] of Object.entries(grown)) table(`${thread} thread, KiB`, holders);
   table('ms', times);
+  table('done', { count: done });
+  table(`second half, Shoal on ${HOSTS - 1} hosts`, growth.processes);
+  table('second half, Docker on all hosts', growth.docker);
+  table('data directory, KiB', foldersKiB);
   table('at the end', {
     failed: { count: failed.length },
     blobs: { count: blobs.reduce((sum, count) => sum + count, 0), wrong: wrong.length },

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { rm, stat, statfs, writeFile } from 'node:fs/promises';
+import { rm, stat, statfs, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { Level } from 'level';
@@ -60,12 +60,22 @@ async function reserveSpace(directory: string): Promise<void> {
 
 const releaseReservedSpace = (directory: string): Promise<void> => rm(reserveFileIn(directory), { force: true });
 
+/** LevelDB's `LOG` file describes each compaction, and would grow until the agent restarts. */
+const INFO_LOG = { maxBytes: 1024 ** 2, checkEveryWrites: 256 };
+
+/** Empties `LOG` if it is large. LevelDB goes on at its old offset, so the file becomes sparse. */
+async function trimInfoLog(directory: string): Promise<void> {
+  const path = join(directory, 'LOG');
+  if ((await stat(path)).blocks * 512 > INFO_LOG.maxBytes) await truncate(path);
+}
+
 /** Implements `Store` on LevelDB. One process owns the directory, and every batch is synced before it resolves. */
 export class LevelStore implements Store {
   readonly #directory: string;
   readonly #level: Level<string, Uint8Array>;
   /** The most recent write. Writes run one at a time. */
   #last: Promise<unknown> = Promise.resolve();
+  #writes = 0;
   #mustReopen = false;
   #isClosed = false;
 
@@ -180,6 +190,9 @@ export class LevelStore implements Store {
         return notStored(error);
       }),
     );
+    this.#writes += 1;
+    // The write has succeeded, and the next check tries again.
+    if (this.#writes % INFO_LOG.checkEveryWrites === 0) await trimInfoLog(this.#directory).catch(() => undefined);
   }
 }
 

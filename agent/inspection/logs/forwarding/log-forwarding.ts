@@ -70,6 +70,7 @@ interface Destination {
 
 /** The name of a log forward has no underscore, so this is not the name of another one. */
 const accessSpoolOf = (name: string): string => `${name}_access`;
+const forwardOfSpool = (spool: string): string => spool.replace(/_access$/, '');
 
 /** Forwards this host's container logs and access log. Each log is read once, however many destinations it has. */
 export class LogForwarding {
@@ -85,7 +86,7 @@ export class LogForwarding {
     const { catalog, controllers, hostChanges } = deps;
     this.#closeWorkerForwards = serveWorkerForwards(deps, (record) => this.#open(record));
     const nameIn = (key: string) => key.slice(logForwardRecords.prefix().length);
-    controllers.define({
+    const settings = controllers.define({
       name: 'log-forwards',
       watches: [watchRecords(catalog, [logForwardRecords], (key) => [nameIn(key)])],
       keys: () => catalog.keys(logForwardRecords.prefix()).map(nameIn),
@@ -95,6 +96,15 @@ export class LogForwarding {
         const applied = this.#applySettings(name);
         this.#changing = applied.catch(() => {});
         return applied;
+      },
+    });
+    // An agent that is killed after a log forward was deleted, and before its spools are, sees no change when it starts again.
+    controllers.define({
+      name: 'log-spools',
+      requires: ['synced'],
+      async reconcile() {
+        for (const name of [...(await Spool.list(deps))].map(forwardOfSpool))
+          if (catalog.get(logForwardRecords.key({ name })) === undefined) settings.wake(name);
       },
     });
     const forwarded = () =>
@@ -152,8 +162,8 @@ export class LogForwarding {
     const record = this.#deps.catalog.get(logForwardRecords.key({ name }))?.value;
     const before = this.#destinations.get(name);
     // A resync deletes the positions of removed containers. If a spool cannot be opened, its forwarder reports the error.
-    if (record?.updatedAt === before?.record.updatedAt)
-      return before?.forwarder.retain(new Set(this.#containers().map(keyOf))).catch(() => {});
+    if (before !== undefined && record?.updatedAt === before.record.updatedAt)
+      return before.forwarder.retain(new Set(this.#containers().map(keyOf))).catch(() => {});
     this.#destinations.delete(name);
     await Promise.all([before?.forwarder.stop(), before?.accessForwarder.stop()]);
     if (record !== undefined) {

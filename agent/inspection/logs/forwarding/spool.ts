@@ -79,6 +79,12 @@ export class Spool {
     return spool;
   }
 
+  /** Lists the names of the spools that have a file or a checkpoint on this host. */
+  static async list({ folder, store }: Pick<SpoolDeps, 'folder' | 'store'>): Promise<Set<string>> {
+    const ofCheckpoints = await Array.fromAsync(store.entries(keyOf('')), ([key]) => key.slice(keyOf('').length));
+    return new Set([...ofCheckpoints, ...(await folder.list()).flatMap(({ name }) => name.split('.', 1))]);
+  }
+
   /** Deletes the files and the checkpoint of a log forward that no longer exists. */
   static async remove({ name, folder, store }: Pick<SpoolDeps, 'name' | 'folder' | 'store'>): Promise<void> {
     for (const file of await folder.list()) if (numberOf(name, file.name) !== undefined) await folder.remove(file.name);

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -40,6 +40,15 @@ describe('LevelStore on disk', () => {
     const names = (await readdir(directory)).filter((name) => /\.(log|ldb)$/.test(name));
     const files = await Promise.all(names.map((name) => readFile(join(directory, name))));
     expect(Buffer.concat(files).includes(marker)).toBe(false);
+  });
+
+  it("limits LevelDB's own log while it stays open", { timeout: 60_000 }, async () => {
+    const store = await LevelStore.open(directory);
+    await writeFile(join(directory, 'LOG'), 'compacted\n'.repeat(200_000), { flag: 'a' });
+    for (let count = 0; count < 256; count++) await store.write([{ type: 'del', key: 'a' }]);
+    const { size } = await stat(join(directory, 'LOG'));
+    await store.close();
+    expect(size).toBeLessThan(1024 ** 2);
   });
 
   it('keeps all entries after it is closed and reopened', async () => {

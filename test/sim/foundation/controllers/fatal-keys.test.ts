@@ -20,6 +20,8 @@ interface Where {
   readonly host?: string;
   /** How long the agent hangs before it is restarted. */
   readonly downMs?: number;
+  /** After this many deaths, the bug is gone. */
+  readonly times?: number;
 }
 
 /** A bug that ends every agent which runs one key, and a service manager that restarts them. The key `*` is the listing. */
@@ -66,6 +68,7 @@ class Bug {
     const strikes = (each: string): boolean => {
       if (each !== key || !this.isPresent || host.agent?.services.controllers !== controllers) return false;
       this.deaths.push(hostName);
+      if (this.deaths.length === this.#where.times) this.isPresent = false;
       host.crashRecorder.die(sign);
       this.#mesh.kill(host.number);
       return true;
@@ -162,7 +165,7 @@ it.each([
   { controller: 'alerts', key: '', sign: 'heap', host: 'h1' },
   { controller: 'app-repairs', key: '*', sign: 'exception', host: 'h1' },
   { controller: 'host-inventory', key: '', sign: 'heap', host: 'h2' },
-] as const)('lists the key "$key" of $controller on $host, where h2 is a worker', (where) =>
+] as const)('lists the key $key of $controller on $host, where h2 is a worker', (where) =>
   onMesh({ hosts: 2, workers: [2] }, async (mesh) => {
     const bug = new Bug(mesh, where);
     for (const { services } of mesh.hosts) for (const queue of services.controllers.queues()) queue.wakeAll();
@@ -177,22 +180,20 @@ it('sets nothing aside after kills from outside that all hit one key, and writes
     const { crashRecorder } = mesh.host(1);
     await deployed(mesh, 1, deployOf('bad', 1));
     expect(crashRecorder.writes).toBe(0);
-    const bug = new Bug(mesh, { ...IN_BAD_APP, sign: undefined });
+    const bug = new Bug(mesh, { ...IN_BAD_APP, sign: undefined, times: 6 });
     await begin(mesh, 1, deployOf('good', 1));
     for (const queue of mesh.host(1).services.controllers.queues()) queue.wakeAll();
-    await bug.supervise(MINUTE_MS, () => bug.deaths.length >= 6);
-    bug.isPresent = false;
+    await bug.supervise(MINUTE_MS, () => !bug.isPresent);
     await idle(mesh, bug, 17);
-    expect([bug.deaths.length >= 6, crashRecorder.load(), crashRecorder.isTracing]).toEqual([true, [], false]);
+    expect([bug.deaths.length, crashRecorder.load(), crashRecorder.isTracing]).toEqual([6, [], false]);
   }));
 
 it('forgets two deaths that the agent has survived for 15 minutes', () =>
   onMesh({ hosts: 1 }, async (mesh) => {
     await deployed(mesh, 1, deployOf('bad', 1));
-    const bug = new Bug(mesh, IN_BAD_APP);
+    const bug = new Bug(mesh, { ...IN_BAD_APP, times: 3 });
     for (const queue of mesh.host(1).services.controllers.queues()) queue.wakeAll();
-    await bug.supervise(MINUTE_MS, () => bug.deaths.length === 3);
-    bug.isPresent = false;
+    await bug.supervise(MINUTE_MS, () => !bug.isPresent);
     expect(mesh.host(1).crashRecorder.load()).toMatchObject([{ key: 'team/bad', deaths: 2 }]);
     await idle(mesh, bug, 17);
     expect(mesh.host(1).crashRecorder.load()).toEqual([]);

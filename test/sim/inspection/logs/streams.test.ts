@@ -45,6 +45,21 @@ describe('forwarded logs', () => {
   });
 });
 
+it('the spool of a log forward that was deleted while its agent was down is deleted too', () =>
+  onMesh({ hosts: 2 }, async (mesh) => {
+    const spooled = () => mesh.host(2).folder('forward').list();
+    mesh.collectors.dead.add(URL);
+    await mesh.run(1, { kind: 'log-forward.put', name: 'main', url: URL, stack: 'team' });
+    await deployed(mesh, 1, talker('talk'));
+    await mesh.advance(5_000);
+    await mesh.stopAgent(2);
+    await mesh.run(1, { kind: 'log-forward.delete', name: 'main' });
+    expect(await spooled()).not.toEqual([]);
+    await mesh.restart(2);
+    await mesh.advance(10_000);
+    expect(await spooled()).toEqual([]);
+  }));
+
 it('the output of a container that exits immediately is forwarded exactly once', async () => {
   await onMesh(three, async (mesh) => {
     await mesh.run(1, { kind: 'log-forward.put', name: 'main', url: URL, stack: 'team' });
