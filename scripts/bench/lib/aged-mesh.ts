@@ -20,7 +20,8 @@ export async function age(cluster: RealCluster): Promise<void> {
 
 /** Restarts all agents with additional records in their catalogs. */
 export async function restartWith(cluster: RealCluster, records: readonly CatalogRecord[]): Promise<void> {
-  for (const host of cluster.hosts) await cluster.script('kill', host.name, 'agent');
+  // After a kill, the agents would trace their controllers, which costs CPU time.
+  for (const host of cluster.hosts) await host.stop('agent');
   for (const host of cluster.hosts) {
     const path = dataFiles.store(cluster.dataDirOf(host));
     const store = await waitFor(`the store of ${host.name} to be free`, () => LevelStore.open(path));

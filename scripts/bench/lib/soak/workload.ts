@@ -31,7 +31,7 @@ export class Workload {
     await this.#deploy();
     await this.#shoal('route', 'add', 'shop/web', 'web.test:80');
     const image = ['--image', 'shoal-test:1', ...SMALL];
-    const volume = ['-v', 'data:/data', '--constraint', 'host==h1', '--init'];
+    const volume = ['-v', 'data:/data', '--constraint', 'host==h1'];
     await this.#shoal('deploy', 'shop/writer', ...image, ...volume, '--', 'sh', '-c', WRITER);
     await this.#shoal('deploy', 'shop/cron', ...image, '--schedule', '* * * * *', '--', 'echo', 'tick');
     await waitForStatus(this.#cluster, 'web', 200);
