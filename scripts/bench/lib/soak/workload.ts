@@ -6,7 +6,8 @@ import type { RealHost } from '../../../../test/framework/real-host.ts';
 import { runnableImage } from '../../../../test/framework/upstream.ts';
 import { waitForStatus } from '../network/apps.ts';
 
-const BACKUPS_KEPT = 3;
+/** Few backups, versions and runs are kept, so that they stop growing early in a run. */
+const KEPT = 2;
 const LAYER_BYTES = 100_000;
 const VISIT_EVERY_MS = 100;
 const VISIT_TIMEOUT_MS = 10_000;
@@ -34,6 +35,9 @@ export class Workload {
     const volume = ['-v', 'data:/data', '--constraint', 'host==h1'];
     await this.#shoal('deploy', 'shop/writer', ...image, ...volume, '--', 'sh', '-c', WRITER);
     await this.#shoal('deploy', 'shop/cron', ...image, '--schedule', '* * * * *', '--', 'echo', 'tick');
+    await this.#runJob();
+    await this.#shoal('app', 'set', 'shop/web', '--keep-versions', String(KEPT));
+    for (const job of ['shop/cron', 'shop/task']) await this.#shoal('app', 'set', job, '--history', String(KEPT));
     await waitForStatus(this.#cluster, 'web', 200);
   }
 
@@ -41,8 +45,7 @@ export class Workload {
   async round(): Promise<void> {
     this.#round += 1;
     await this.#deploy();
-    await this.#shoal('run', 'shop/task', '--image', 'shoal-test:1', ...SMALL, '--', 'echo', 'done');
-    this.done.jobs += 1;
+    await this.#runJob();
     await this.#backUp();
   }
 
@@ -72,12 +75,17 @@ export class Workload {
     this.done.deploys += 1;
   }
 
+  async #runJob(): Promise<void> {
+    await this.#shoal('run', 'shop/task', '--image', 'shoal-test:1', ...SMALL, '--', 'echo', 'done');
+    this.done.jobs += 1;
+  }
+
   async #backUp(): Promise<void> {
     await this.#shoal('backup', 'create', 'shop');
     this.done.backups += 1;
     const backups: Backup[] = JSON.parse(await this.#shoal('backup', 'ls', 'shop', '--json'));
     const newestFirst = backups.toSorted((a, b) => b.takenAt.localeCompare(a.takenAt));
-    for (const { id } of newestFirst.slice(BACKUPS_KEPT)) await this.#shoal('backup', 'rm', id, '--yes');
+    for (const { id } of newestFirst.slice(KEPT)) await this.#shoal('backup', 'rm', id, '--yes');
   }
 
   #shoal(...args: string[]): Promise<string> {
