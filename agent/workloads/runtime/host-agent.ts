@@ -255,6 +255,7 @@ export class HostAgent implements HostService {
       alerts: this.#options.alertReport?.(),
       skippedKeys: this.#options.skippedKeysReport?.(),
       volumePlugins: this.#options.containerVolumes?.()?.pluginReport(),
+      unlistedVolumes: this.#options.containerVolumes?.()?.unlistedVolumes(),
     });
     return this.#state.engine === 'unknown' ? { ...record, containers: [...this.#previousContainers] } : record;
   }

@@ -52,6 +52,7 @@ export interface HostRecordInput {
   readonly alerts?: HostRecord['alerts'];
   readonly skippedKeys?: HostRecord['skippedKeys'];
   readonly volumePlugins?: HostRecord['volumePlugins'];
+  readonly unlistedVolumes?: HostRecord['unlistedVolumes'];
 }
 
 /** Builds the host record. Lists are sorted, so that the same state always gives the same record. */
@@ -90,6 +91,7 @@ export function buildRecord(input: HostRecordInput): HostRecord {
     ...(input.alerts === undefined ? {} : { alerts: input.alerts }),
     ...(input.skippedKeys?.[0] && { skippedKeys: input.skippedKeys }),
     ...(input.volumePlugins?.length ? { volumePlugins: input.volumePlugins } : {}),
+    ...(input.unlistedVolumes?.length ? { unlistedVolumes: input.unlistedVolumes } : {}),
   };
 }
 
