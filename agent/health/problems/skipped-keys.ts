@@ -8,6 +8,11 @@ import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 
 const KEY_LENGTH = 200;
 const HOSTS_NAMED = 5;
+const REASONS = {
+  loop: 'problems.died-of-loop',
+  memory: 'problems.died-of-memory',
+  exception: 'problems.died-of-exception',
+} as const;
 
 /** Returns the part of this host's record that names the keys which it skips. The latest deaths come first. */
 export function reportSkippedKeys(skipped: ReturnType<ControllerRuntime['skipped']>): SkippedKey[] {
@@ -29,7 +34,7 @@ function findingOf(skipped: SkippedKey, hostNames: readonly string[]): Finding {
   const params = {
     controller: nameOf(skipped),
     hosts: hosts.join(', '),
-    reason: msg(`problems.died-of-${skipped.cause}`),
+    reason: msg(REASONS[skipped.cause]),
   };
   return { kind: 'controller.skipped', message: msg('problems.key-skipped', params) };
 }

@@ -11,7 +11,7 @@
 import { backoffMs } from '../../core/backoff.ts';
 import type { ControllerKey, Culprit } from './blame.ts';
 
-export const DEATHS_TO_SKIP = 3;
+const DEATHS_TO_SKIP = 3;
 const MINUTE_MS = 60_000;
 const RETRY_MS = 60 * MINUTE_MS;
 /** Longer than the watchdog's 30 seconds and a restart. */
