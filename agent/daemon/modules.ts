@@ -9,6 +9,7 @@ import { createSchedulesModule, schedulesModule } from '../data/backups/schedule
 import { createTargetsModule, targetsModule } from '../data/backups/targets/index.ts';
 import { createTransferModule, transferModule } from '../data/backups/transfer/index.ts';
 import { createWalModule, walModule } from '../data/backups/wal/index.ts';
+import { createUpdatesModule, updatesModule } from '../data/updates/index.ts';
 import { createDatabasesModule, databasesModule } from '../data/databases/index.ts';
 import { createForksModule, forksModule } from '../data/forks/index.ts';
 import { createLinksModule, linksModule } from '../data/links/index.ts';
@@ -208,6 +209,7 @@ export const modules = ModuleList.of<Base>()
   .add('data/backups/drills', drillsModule, createDrillsModule)
   .add('data/backups/transfer', transferModule, createTransferModule)
   .add('data/backups/mesh-restore', meshRestoreModule, createMeshRestoreModule)
+  .add('data/updates', updatesModule, createUpdatesModule)
   .add('fleet/releases', releasesModule, createReleasesModule)
   .add('fleet/bootstrap', bootstrapModule, createBootstrapModule)
   .add('fleet/machine-pools', machinePoolsModule, createMachinePoolsModule)

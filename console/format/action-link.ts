@@ -28,6 +28,7 @@ const logs: Target = ({ stack = '', app = '' }) => ({
 });
 const hostPage: Target = ({ host = '' }) => open('hosts', host);
 const data = ofStack('data', 'link.data');
+const updates = ofStack('updates', 'link.updates');
 const backups = page('settings?tab=backups', 'nav.backups');
 const certificates = page('network?tab=certificates', 'network.tab.certificates');
 const domains = page('settings?tab=domains', 'nav.domains');
@@ -80,6 +81,7 @@ const targets: Readonly<Record<ActionOperation, Target | null>> = {
   listRepositories: page('images', 'nav.images'),
   listRoutes: workload,
   listRuns: workload,
+  listUpdates: updates,
   listVolumes: data,
   putIngress: domains,
   readAccessLog: logs,
@@ -95,6 +97,7 @@ const targets: Readonly<Record<ActionOperation, Target | null>> = {
   }),
   resumeRestore: page('settings?tab=backups', 'link.resume'),
   retryAcmeOrders: certificates,
+  startUpdate: updates,
   undoAdoption: null,
 };
 

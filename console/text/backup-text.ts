@@ -17,6 +17,7 @@ const texts = {
   offSite: { en: '{name} (off-site)', zh: '{name}（异地）' },
   'cause.manual': { en: 'Manual', zh: '手动' },
   'cause.schedule': { en: 'Scheduled', zh: '定时' },
+  'cause.update': { en: 'Before an image update', zh: '镜像更新之前' },
   'cause.release-command': { en: 'Before a release command', zh: '发布命令之前' },
   'cause.restore': { en: 'Before a restore', zh: '恢复之前' },
   recovery: { en: 'Point-in-time recovery', zh: '时间点恢复' },

@@ -31,6 +31,7 @@ import { certificateLabelOf } from './mapping/own-proxy.ts';
 import { mapPorts } from './mapping/ports.ts';
 import { mapRoutes } from './mapping/routes.ts';
 import { labelsOf } from './mapping/traefik-routers.ts';
+import { mapUpdates } from './mapping/updates.ts';
 import type { Project } from './project.ts';
 
 export type { Build };
@@ -95,6 +96,7 @@ function mapDocument(context: Context, access: Pick<Layout, 'routes' | 'rules'>)
       networks: byName(mapped.flatMap(({ networks }) => networks)),
       volumes: byName(mounts.flatMap(({ source }) => (source.kind === 'volume' ? source.volume : []))),
       secrets: byName(mapped.flatMap(({ secrets }) => secrets)),
+      updates: mapUpdates(context, enabled),
     }),
   };
 }

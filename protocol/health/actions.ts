@@ -58,6 +58,7 @@ const safeCommands = {
   listRepositories: ({ replicated }) => line('image ls', replicated && '--replicated'),
   listRoutes: ({ stack, app }) => line('route ls', pathOf(stack, app)),
   listRuns: ({ stack, app }) => line('job ls', pathOf(stack, app)),
+  listUpdates: ({ stack }) => line('stack updates ls', stack),
   listVolumes: ({ stack }) => line('volume ls', stack),
   putIngress: () => 'setting set ingress --unset selector',
   readAccessLog: ({ stack, app, status }) => line('route logs', pathOf(stack, app), '--status', status),
@@ -67,6 +68,8 @@ const safeCommands = {
   restartApp: ({ stack, app }) => line('restart', pathOf(stack, app)),
   resumeRestore: () => 'agent restore resume',
   retryAcmeOrders: () => 'cert retry',
+  // Only with a trial.
+  startUpdate: ({ stack, digest }) => line('stack updates run', stack, digest && `--digest ${digest}`),
   undoAdoption: ({ stack }) => line('adopt --undo', stack),
 } satisfies Commands;
 

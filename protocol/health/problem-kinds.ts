@@ -79,6 +79,8 @@ export const problemKinds = {
   'stack.expiry-waiting': 'warning',
   'standby.degraded': 'warning',
   'standby.stale': 'warning',
+  'update.blocked': 'warning',
+  'update.failed': 'warning',
   'volume.diverged': 'warning',
   'volume.failed-over': 'warning',
   'volume.failover-blocked': 'warning',

@@ -14,9 +14,9 @@ export const drills = {
   'drills.missed':
     'The drill of stack {stack} that was due at {at} did not start in time. Check it with: shoal backup drill {stack} --history',
   'drills.leftover':
-    'A drill or table restore of stack {stack} has not been able to remove its copy. Shoal keeps trying. Check that all hosts are healthy with: shoal host ls',
+    'A drill, table restore or update of stack {stack} has not been able to remove its copy. Shoal keeps trying. Check that all hosts are healthy with: shoal host ls',
   'drills.event-started': 'Drill of stack {stack} requested',
   'drills.no-backup': 'Stack "{stack}" has no such backup. Take one with: shoal backup create {stack}',
-  'drills.waiting': 'waiting for other drills to end',
+  'drills.waiting': 'waiting for other drills and trials to end',
   'drills.empty': 'These started empty, because the backup has no data of them: {names}.',
 } as const;

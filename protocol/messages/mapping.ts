@@ -4,7 +4,7 @@ export const mapping = {
   'mapping.ignored': 'Ignored: {reason}',
   'mapping.unknown-key': 'Unknown key. Remove it, or start its name with "x-".',
   'mapping.misspelled-key': 'Unknown key. Did you mean "{key}"?',
-  'mapping.extension-misplaced': 'Put x-shoal directly under a service or a top-level volume.',
+  'mapping.extension-misplaced': 'Put x-shoal directly under a service or a top-level volume, or at the top level.',
   'mapping.expected-mapping': 'Expected a mapping of keys to values.',
   'mapping.expected-text': 'Expected a single value, not a list or a mapping.',
   'mapping.expected': 'This value is invalid or not supported. Use a value such as: {example}',

@@ -61,7 +61,7 @@ function evaluate(schedule: Schedule, find: (cron: Cron) => Date | null | undefi
   }
 }
 
-function isTimeZone(timeZone: string): boolean {
+export function isTimeZone(timeZone: string): boolean {
   try {
     new Intl.DateTimeFormat('en', { timeZone });
     return true;

@@ -14,7 +14,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/planned-stops problems cron/tick-votes routes/resolve-image
     core/restore-holds`,
   'foundation/audit': 'audit-log core/attempt',
-  'data/backups': 'core/operations',
+  'data/backups': `core/operations core/backups core/lost-data drills/drill drills/core/decisions drills/records restore/api
+    restore/temporary-fork schedules/core/schedules schedules/records`,
   'images/blobs': `blob-calls blob-peers blob-references blobs held-tickets private-blobs worker-reads
     blob-store/append-bytes blob-store/blob-store blob-store/digests
     blob-store/disk-store blob-store/read-whole core/eviction core/pieces core/tenant-of-repository pieces/buffer-pool
@@ -78,7 +79,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
     present running-stack core/review/access-risks source/apply-template core/change-set core/fork-changes core/fork-document
     core/database-servers core/plan-objects core/plan-apps core/review/mask
     core/preview-document deploy-app stop-stack last-output core/draft-apps core/start-deploy core/route-changes
-    core/bin core/database-parts core/overrides/baselines core/plan-routes core/stack-data delete-parts`,
+    core/bin core/database-parts core/overrides/baselines core/plan-routes core/stack-data delete-parts
+    core/dependencies core/image-pins known-values overrides`,
   'storage/standbys': 'core/sets',
   'tenancy/quotas': 'core/admission',
   'tenancy/teams': 'core/acquire-name core/check-fork core/names core/route-needs',

@@ -200,6 +200,7 @@ export class FakePlatform implements Platform {
     uncheckedNames: [],
     losses: host ? [{ subject: host, hosts: [host], isSurvivable: true, findings: [], omitted: 0 }] : [],
   });
+  updates: Platform['updates'] = { stacks: () => [], of: () => undefined };
   backupSchedules: Platform['backupSchedules'] = {
     stacks: () => [],
     of: (stack) => ({

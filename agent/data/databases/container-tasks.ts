@@ -30,7 +30,8 @@ const TaskRequest = Type.Object({
   /** A list is a command, whose input and output pass unchanged. */
   task: Type.Union([Type.Literal('dump'), LoadTarget, Type.Array(Type.String(), { minItems: 1 })]),
   containerId: ContainerIdSchema,
-  engine: DatabaseEngine,
+  /** Absent for a command in a container that is no database server. */
+  engine: Type.Optional(DatabaseEngine),
   tenant: Type.Optional(Tenant),
   /** True for a command that runs as long as its server. It takes no slot from dumps. */
   isLasting: Type.Optional(Type.Boolean()),
@@ -39,8 +40,11 @@ type TaskRequest = Type.Static<typeof TaskRequest>;
 const taskStream = defineStream('databases.task', { request: TaskRequest, timeoutMs: 30_000, toWorkers: true });
 
 /** A database server's container. */
-export const Server = Type.Object({ ...Type.Omit(TaskRequest, ['task']).properties, hostId: HostIdSchema });
+export const Server = Type.Object({ ...Type.Omit(TaskRequest, ['task']).properties, engine: DatabaseEngine, hostId: HostIdSchema });
 export type Server = Type.Static<typeof Server>;
+
+/** A container of any app. */
+type AnyContainer = Omit<Server, 'engine'>;
 
 export interface ContainerTasksDeps {
   readonly name: string;
@@ -74,12 +78,12 @@ export class ContainerTasks {
     return report.toString().split('\n');
   }
 
-  /** Runs a command in a server's container, and yields its output. @throws ShoalError container-exited unless it exits with 0 */
-  exec(server: Server, command: readonly string[], input: Bytes | undefined, signal: AbortSignal): Bytes {
+  /** Runs a command in a container, and yields its output. @throws ShoalError container-exited unless it exits with 0 */
+  exec(server: AnyContainer, command: readonly string[], input: Bytes | undefined, signal: AbortSignal): Bytes {
     return this.#run(server, [...command], input, signal);
   }
 
-  async *#run({ hostId, ...server }: Server, task: TaskRequest['task'], input: Bytes | undefined, signal: AbortSignal) {
+  async *#run({ hostId, ...server }: AnyContainer, task: TaskRequest['task'], input: Bytes | undefined, signal: AbortSignal) {
     const { calls } = this.#deps;
     const request = { ...server, task };
     if (hostId === calls.hostId) yield* this.#runLocal(request, input, signal);
@@ -97,6 +101,7 @@ export class ContainerTasks {
     );
     try {
       if (Array.isArray(request.task)) return yield* this.#exec(request, request.task, input ?? [], untilDone);
+      if (request.engine === undefined) throw new Error('a dump or a load needs an engine');
       const exec = (command: readonly string[], bytes: Bytes) => this.#exec(request, command, bytes, untilDone);
       if (request.task !== 'dump' && input) {
         const dump = gunzip(input, DUMP_BYTES_MAX, msg('databases.bad-gzip'));

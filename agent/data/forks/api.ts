@@ -12,7 +12,6 @@ export interface StoredStack {
   readonly backup: BackupRecord;
   /** Bring back what the stack needs and the mesh no longer has, such as images. They run first. */
   readonly objects?: readonly Command[];
-  readonly spareBytes?: number;
   /** The fork gets the databases whose data is in `backup`, and nothing else of the stack. */
   readonly hasOnlyDatabases?: boolean;
 }
@@ -20,8 +19,10 @@ export interface StoredStack {
 /** A request, with what only the agent itself can give. */
 export interface ForkOptions
   extends Pick<RestoreRequest, 'secrets' | 'allowMissing' | 'lift' | 'ttlMs' | 'healthyDeadlineMs'>,
-    Pick<ForkOrigin, 'drill'> {
+    Pick<ForkOrigin, 'drill' | 'isTrial'> {
   readonly name: string;
+  /** How much of a host's disk must stay free after the data is copied. */
+  readonly spareBytes?: number;
   /** Replaces the running stack as the source of both the definition and the data. */
   readonly stored?: StoredStack;
   /** Deploys no app. The fork gets only the data, the databases and the secrets that open them. */

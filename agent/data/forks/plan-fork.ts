@@ -117,7 +117,7 @@ export async function planFork(
   options: ForkOptions,
   context: PlanContext,
 ): Promise<PlannedFork> {
-  const { name: stack, stored, lift = [], ttlMs, healthyDeadlineMs, isDataOnly, drill } = options;
+  const { name: stack, stored, lift = [], ttlMs, healthyDeadlineMs, isDataOnly, drill, isTrial, spareBytes } = options;
   const { secretValues, clock } = deps;
   const old = { ...deps, records: stored?.records ?? withSingleServers(deps.records) };
   const only = stored?.hasOnlyDatabases ? stored.backup.volumes : undefined;
@@ -147,6 +147,7 @@ export async function planFork(
     dataAt: stored ? dataTimeOf(stored) : timestamp({ nowMs }),
     limits,
     ...(drill && { drill }),
+    ...(isTrial && { isTrial }),
   };
   const view = overlay(deps.records, [
     stackWrite(deps.records, stack, { ...facts, withheldSecrets: [], databaseSecrets: [], emptyVolumes: [] }, nowMs),
@@ -233,7 +234,7 @@ export async function planFork(
       ...volume,
       hostId: plannedHostOf(draft.view, stack, hosts, volume) ?? volume.hostId,
     })),
-    ...(stored?.spareBytes && { spareBytes: stored.spareBytes }),
+    ...(spareBytes && { spareBytes }),
     databases: databases.commands,
     ...(healthyDeadlineMs && { healthyDeadlineMs }),
   };

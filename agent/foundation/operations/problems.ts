@@ -25,7 +25,7 @@ const problemsByKind: readonly (readonly [RegExp, ProblemKind])[] = [
 
 /** Checks whether a stack's history, a job, a backup target, a schedule or a parent reports the failure of an operation. */
 const isReportedElsewhere = (operation: OperationRecord): boolean =>
-  /^(push|stack-deploy|stack-rollback|backup-(prune|check)|drill)$/.test(operation.kind) ||
+  /^(push|stack-deploy|stack-rollback|backup-(prune|check)|drill|update)$/.test(operation.kind) ||
   (operation.kind === 'backup' && 'cause' in operation.input && operation.input.cause !== 'manual') ||
   ['runId', 'stackOperationId'].some((field) => field in operation) ||
   (isSequential(operation) && 'drainId' in operation.input);

@@ -43,6 +43,7 @@ const checkZone: Step = ({ subject: name }) => ({ operation: 'checkDnsZone', par
 const showFloating: Step = () => ({ operation: 'getFloatingAddresses' });
 const showImageStorage: Step = () => ({ operation: 'getImageStorage' });
 const showOperations: Step = () => ({ operation: 'listOperations' });
+const showUpdates: Step = ({ stack }) => ({ operation: 'listUpdates', query: { stack } });
 const showUsage: Step = () => ({ operation: 'getUsage' });
 const showVolumes: Step = ({ stack }) => ({ operation: 'listVolumes', query: { stack } });
 const showVolume: Step = ({ stack, subject }) => ({
@@ -130,6 +131,8 @@ export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
   'stack.expiry-waiting': () => ({ operation: 'listHosts' }),
   'standby.degraded': showVolume,
   'standby.stale': showVolume,
+  'update.blocked': showUpdates,
+  'update.failed': showUpdates,
   'volume.diverged': showVolume,
   'volume.failed-over': showVolumes,
   'volume.failover-blocked': showVolumes,

@@ -24,6 +24,8 @@ const ROLLBACK_WAIT_MS = 30_000;
 function ends(later: DeployRecord, failed: DeployRecord): boolean {
   if (later.number <= failed.number || later.cause === 'automatic-rollback') return false;
   if (later.state !== 'succeeded' && later.state !== 'failed') return false;
+  // An image update repeats the files from before the failure.
+  if (later.cause === 'update') return failed.cause === 'update';
   return !isOfHead(failed) || later.commit === failed.commit || !['settings', 'base-change'].includes(later.cause);
 }
 

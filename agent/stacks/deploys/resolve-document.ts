@@ -64,11 +64,18 @@ function withSecretsLabel(deps: StacksDeps, stack: string, app: StackApp, { secr
   };
 }
 
-function withDependencyLabels(deps: StacksDeps, apps: readonly PinnedApp[]): PinnedApp[] {
+/** A stored document has the label already. */
+function withoutDependencyLabel({ labels: all = {}, ...spec }: StackApp['spec']): StackApp['spec'] {
+  const { [DEPENDENCIES_LABEL]: _, ...labels } = all;
+  return Object.keys(labels).length === 0 ? spec : { ...spec, labels };
+}
+
+/** Labels each app with the dependencies that it must restart with. */
+export function withDependencyLabels(deps: StacksDeps, apps: readonly PinnedApp[]): PinnedApp[] {
   const hashes = new Map(
     apps.map(({ name, spec, images }) => [
       name,
-      keyedHash(deps, [spec, images.resolvedImage ?? '', images.extraImages ?? {}]),
+      keyedHash(deps, [withoutDependencyLabel(spec), images.resolvedImage ?? '', images.extraImages ?? {}]),
     ]),
   );
   return apps.map((app) => {

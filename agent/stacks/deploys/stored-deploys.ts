@@ -6,7 +6,7 @@ import type { OverrideSelector } from '../../../protocol/schemas/stacks/stack-re
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { extrasOf, mapExtras } from '../../../protocol/workloads/extra-containers.ts';
 import { deployStateOf, noDeploysOf } from '../../workloads/apps/core/stacks.ts';
-import { declaredDocumentOf, type PinnedApp } from './core/change-set.ts';
+import { declaredDocumentOf, type NewImages, type PinnedApp } from './core/change-set.ts';
 import {
   currentDeployOf,
   lastGoodDeployOf,
@@ -20,7 +20,7 @@ import { isSelected } from './core/overrides/find-overrides.ts';
 import { extraImagesOf } from './core/overrides/merge-app.ts';
 import type { StacksDeps } from './deps.ts';
 import { gitStackRecords } from './git-records.ts';
-import { deployedVersion } from './resolve-document.ts';
+import { deployedVersion, withDependencyLabels } from './resolve-document.ts';
 import { keepPasswords } from './source/keep-passwords.ts';
 import { readableSource, reportRestored, sourceAfterRollback } from './source/stored-source.ts';
 import { readChanges } from './stored-changes.ts';
@@ -105,6 +105,23 @@ export function deployToReset(deps: StacksDeps, stack: string, reset: OverrideSe
     isReset(each.name) ? each : withImagesOf(each, deployedVersion(deps, stack, each.name)),
   );
   return { facts, notices: [], source: readableSource(deps, stack), document: { ...document, apps } };
+}
+
+/**
+ * Reads what an image update deploys: the current deploy, with the images that run except for the new ones. Saved settings wait for
+ * the next deploy, because no trial has had them. @throws ShoalError not-found, conflict
+ */
+export function deployToUpdate(deps: StacksDeps, stack: string, images: NewImages) {
+  const { isIncomplete } = existingStack(deps, stack);
+  const current = currentDeployOf(deps.records, stack);
+  if (isIncomplete || current === undefined) throw new ShoalError('conflict', msg('updates.incomplete', { stack }));
+  const { document, facts } = readRepeated(deps, stack, current);
+  const apps = document.apps.map((declared) => {
+    const app = withImagesOf(declared, deployedVersion(deps, stack, declared.name));
+    return { ...app, images: images.get(app.name) ?? app.images };
+  });
+  const source = readableSource(deps, stack);
+  return { facts, notices: [], source, document: { ...document, apps: withDependencyLabels(deps, apps) } };
 }
 
 /** Reads what the retry of a stack's latest operation deploys. @throws ShoalError conflict */

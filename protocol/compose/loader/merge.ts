@@ -3,7 +3,7 @@ import { child, entriesOf, isList, isMapping, itemsOf, mapChildren, type Node, t
 
 /** The values that a later file replaces as a whole, even with null. */
 const REPLACED =
-  /^\/services\/[^/]*\/(command$|entrypoint$|x-shoal\/releaseCommand$|healthcheck\/test$|(environment|build\/args|ulimits)\/)/;
+  /^\/services\/[^/]*\/(command$|entrypoint$|x-shoal\/(releaseCommand|updateCheck)$|healthcheck\/test$|(environment|build\/args|ulimits)\/)/;
 
 /** Merges two normalized values at a path such as `/services/web`. The tags of `next` remain, so that they also apply to earlier files. */
 export function merge(base: Node | undefined, next: Node, path: string, context: LoadContext): Node {

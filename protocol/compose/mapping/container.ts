@@ -11,6 +11,7 @@ import {
 import { hasUnknownTemplate, PLACEHOLDERS } from '../../workloads/swarm-templates.ts';
 import { compact } from './compact.ts';
 import type { Field } from './field.ts';
+import { isPeriodic } from './updates.ts';
 
 export const UNKNOWN_TEMPLATE = msg('mapping.unknown-template', { names: PLACEHOLDERS.map((name) => `.${name}`) });
 
@@ -62,7 +63,8 @@ function atMost(field: Field, maxMs: number): number | undefined {
 
 function checkPolicies(service: Field): void {
   const pull = service.get('pull_policy');
-  if (!['always', 'missing', 'if_not_present', 'build'].includes(pull.text() || 'always'))
+  const policy = pull.text() || 'always';
+  if (!['always', 'missing', 'if_not_present', 'build'].includes(policy) && !isPeriodic(policy))
     pull.ignore(msg('mapping.why-pull'));
   const driver = service.get('logging', 'driver');
   const name = driver.text() || 'local';

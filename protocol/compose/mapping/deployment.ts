@@ -131,15 +131,20 @@ const mapSleepAfter = (field: Field): number | undefined =>
   field.value === false ? 0 : field.parse('10s, 15m, 168h or off', parseSleepAfter);
 
 /** As in `healthcheck.test`, a string is a shell command. An empty one turns the command off, for example through a variable. */
+export function commandOf(field: Field): string[] | undefined {
+  const words = field.texts();
+  if (words.join('').trim() === '') return undefined;
+  return Array.isArray(field.value) ? words : ['/bin/sh', '-c', ...words];
+}
+
 function mapReleaseCommand(extension: Field) {
   const field = extension.get('releaseCommand');
   const timeout = extension.get('releaseCommandTimeout');
   const backup = extension.get('releaseCommandBackup');
   for (const setting of [timeout, backup])
     if (setting.isSet && !field.isSet) setting.ignore(msg('release-commands.timeout-alone'));
-  const words = field.texts();
-  if (words.join('').trim() === '') return undefined;
-  const command = Array.isArray(field.value) ? words : ['/bin/sh', '-c', ...words];
+  const command = commandOf(field);
+  if (command === undefined) return undefined;
   return {
     command,
     ...compact({ timeoutMs: timeout.durationMs(), backup: backup.flag() }),

@@ -42,8 +42,11 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       supported('services networks volumes secrets configs include'),
       supported('name', 'The default name of the stack'),
       supported('version', 'Has no effect, as in Docker Compose'),
+      supported('x-shoal', 'See [x-shoal](#x-shoal)'),
       refused('models', noPlugins),
     ],
+    'x-shoal': [supported('updates', 'See [Image updates](../deploy/updates.md)')],
+    'x-shoal.updates': [supported('minAge window timeZone healthyFor secrets allowMissing')],
     'services.*': withOptions([
       supported('image build command entrypoint environment env_file labels label_file extends profiles'),
       supported('depends_on deploy scale healthcheck init stop_signal stop_grace_period'),
@@ -61,7 +64,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       supported('platform', 'Selects hosts with that architecture'),
       supported(
         'pull_policy',
-        'With `always`, every deploy resolves the tag again. `never` and periodic policies give a warning',
+        'With `always`, every deploy resolves the tag again. `daily`, `weekly` and `every_...` opt in to [image updates](../deploy/updates.md). `never` gives a warning',
       ),
       supported('logging', 'Local drivers only'),
       supported('x-shoal', 'See [x-shoal](#x-shoal)'),
@@ -177,7 +180,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
     ],
     'services.*.x-shoal': [
       supported(
-        'routes roles canary traffic autoscale sleepAfter alerts metrics schedule timeZone cluster releaseCommand releaseCommandTimeout releaseCommandBackup restartUnhealthy buildVariables logFiles devLog allowWorkers affinity zoneRouting priority checkAccessRules',
+        'routes roles canary traffic autoscale sleepAfter alerts metrics schedule timeZone cluster releaseCommand releaseCommandTimeout releaseCommandBackup restartUnhealthy buildVariables logFiles devLog allowWorkers affinity zoneRouting priority checkAccessRules updateCheck',
       ),
     ],
     'networks.*': [

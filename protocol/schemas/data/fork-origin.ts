@@ -19,8 +19,9 @@ export const ForkOrigin = Type.Object({
     '`cron`: cron jobs start no runs. `network`: no connection leaves the fork. `url`: only team members can open its URLs.',
   ),
   drill: Type.Optional(
-    Type.String({ ...OperationIdSchema, description: 'The drill or table restore that removes this fork.' }),
+    Type.String({ ...OperationIdSchema, description: 'The drill, table restore or update that removes this fork.' }),
   ),
+  isTrial: Type.Optional(Type.Boolean({ description: 'True for the trial of an update, which has no public route.' })),
   withheldSecrets: forkNameList('The secrets and variables that got a random value.'),
   databaseSecrets: forkNameList("The secrets and variables that were copied because they open the fork's databases."),
   emptyVolumes: forkNameList('The volumes and host paths whose data was not copied.'),

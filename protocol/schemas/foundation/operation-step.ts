@@ -41,6 +41,7 @@ export const sequentialKinds = [
   'start-apps',
   'stop-apps',
   'table-restore',
+  'update',
   'volume-create',
   'volume-failover',
   'volume-move',

@@ -34,6 +34,7 @@ export const DeployCause = Type.Enum([
   'promotion',
   'build',
   'base-change',
+  'update',
   'fork',
   'restore',
 ]);

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
+import { DeclaredUpdates } from '../data/update-settings.ts';
 import { AppName, Name } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { storedMetricsEndpoint } from '../inspection/metrics-endpoint.ts';
@@ -182,6 +183,7 @@ export const StackDocument = Type.Object(
     volumes: list(StackVolume),
     /** A secret without a value is external. */
     secrets: list(Type.Object({ name: SecretName, valueBase64: SecretChange.properties.valueBase64, at }, closed)),
+    updates: Type.Optional(DeclaredUpdates),
   },
   { ...closed, $id: 'StackDocument' },
 );

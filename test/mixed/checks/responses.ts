@@ -40,7 +40,7 @@ export function checkResponse(journal: Journal, { user, host }: Client, exchange
     journal.fail('no leak', `variable of another team in ${name}`, around(text, VALUE_MARK));
 }
 
-const INTERNAL_NAME = /[a-z0-9](?<!--skip)-release-command\b|-(drill|table)-[0-9a-f]{8}/;
+const INTERNAL_NAME = /[a-z0-9](?<!--skip)-release-command\b|-(drill|table|trial)-[0-9a-f]{8}/;
 /** Not the tag of an image or of a commit. */
 const APP_VERSION = /(?<![\w:/.@"-]|tag |tags )v\d+\b(?![.-]\w)|\bVersion \d+ crashed/;
 const RUN_ID = /\brn_\w+/;

@@ -86,6 +86,8 @@ export const sampleCommands: readonly AnyCommand[] = [
     canReplace: false,
   },
   { kind: 'drill.start', stack: 'web' },
+  { kind: 'updates.set', stack: 'web', isEnabled: true },
+  { kind: 'updates.start', stack: 'web' },
   { kind: 'image.untag', repository, tag: '1' },
   { kind: 'image.delete', repository, digest },
   { kind: 'image.preheat', repository, digest, image: 'team/app:1', hosts: [hostId] },

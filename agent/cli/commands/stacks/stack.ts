@@ -33,6 +33,7 @@ import { stackAppLines } from '../../view/stacks.ts';
 import { fieldLines, tableLines } from '../../view/table.ts';
 import { addForkCommands } from '../data/stack-forks.ts';
 import { addPreviewCommands } from '../data/stack-previews.ts';
+import { addUpdateCommands } from '../data/stack-updates.ts';
 import { addRenameCommand } from '../data/stack-rename.ts';
 import type { LogFlags } from '../inspection/logs.ts';
 import { printStackLogs, withLogFlags } from '../inspection/logs.ts';
@@ -155,6 +156,7 @@ function addStack(program: Command, handle: Handle): void {
   addGitCommands(named, handle);
   addTemplateCommands(stack, handle);
   addPreviewCommands(stack, handle);
+  addUpdateCommands(stack, handle);
 }
 
 const paramsOf = (args: readonly string[]) => ({ stack: parseName(positionals(args)[0], 'stack') });

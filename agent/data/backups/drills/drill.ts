@@ -21,7 +21,7 @@ import type { RestoresApi } from '../restore/api.ts';
 import { drillActorOf, forgetCopy, removeCopy, startCopy } from '../restore/temporary-fork.ts';
 import { schedulesUsing } from '../schedules/core/schedules.ts';
 import type { SchedulesDeps } from '../schedules/deps.ts';
-import { drillOperation, drillsInTurn, runningDrillsOf } from './core/decisions.ts';
+import { drillOperation, drillsInTurn, takingTurnsOf } from './core/decisions.ts';
 import { canDrill, resultWrite } from './core/results.ts';
 import { DRILLS_STEWARD_KEY } from './records.ts';
 
@@ -63,7 +63,7 @@ export const defineDrill = (deps: DrillsDeps) =>
         const results = readStack(records, op.stack) ? [resultWrite(records, op.stack, finishedAt, result)] : [];
         return [...results, ...forgetCopy(records, copy)];
       });
-      const turn = await op.step('wait-for-drills', (step) => awaitTurn(deps, op, step));
+      const turn = await op.step('wait-for-drills', (step) => beginDrill(deps, op, step));
       found.backup = turn.backup;
       const remove = (step: StepScope) => removeCopy(records, step, copy);
       op.undo('remove-copy', remove);
@@ -74,9 +74,14 @@ export const defineDrill = (deps: DrillsDeps) =>
     },
   });
 
-async function awaitTurn({ records, clock }: DrillsDeps, op: Op<Input>, step: StepScope) {
-  const inTurn = () => drillsInTurn(runningDrillsOf(records), ({ stack = '' }) => ownerOf(records, 'stack', stack));
-  await step.wait(msg('drills.waiting'), () => inTurn().some(({ id }) => id === op.record.id), LONG_TIMEOUT);
+/** Waits until the operation of a step may start its temporary fork. */
+export async function awaitTurn(records: CatalogView, step: StepScope): Promise<void> {
+  const inTurn = () => drillsInTurn(takingTurnsOf(records), ({ stack = '' }) => ownerOf(records, 'stack', stack));
+  await step.wait(msg('drills.waiting'), () => inTurn().some(({ id }) => id === step.record.id), LONG_TIMEOUT);
+}
+
+async function beginDrill({ records, clock }: DrillsDeps, op: Op<Input>, step: StepScope) {
+  await awaitTurn(records, step);
   return { backup: backupToProve(records, op.stack, op.input).id, startedMs: clock.nowMs() };
 }
 

@@ -35,7 +35,7 @@ export const drillsModule = {
   adds: { problemCheck, timedProblemCheck, backupExists: commandCheck('drill.start'), drill: operationKind('drill') },
 };
 
-/** Starts the drills that are due, and removes the copies that drills and table restores have left, as after a partition. */
+/** Starts the drills that are due, and removes the copies that drills, table restores and updates have left, as after a partition. */
 function runDrills({ controllers, catalog, records, runningOperations, commands, runner, clock }: DrillsDeps): void {
   const isWanted = (stack: string) => isCopyName(stack) || records.get(scheduleKeyOf(stack))?.drill !== undefined;
   controllers.define({

@@ -7,8 +7,8 @@ import type {
 import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 
-/** A request, with the mark that the fork of a drill gets. */
-export type RestoreOptions = RestoreRequest & Pick<ForkOrigin, 'drill'>;
+/** A request, with the marks that a temporary fork gets. */
+export type RestoreOptions = RestoreRequest & Pick<ForkOrigin, 'drill' | 'isTrial'>;
 
 /** Names a database, and a backup or a time. */
 export interface TableSource {

@@ -124,7 +124,7 @@ async function openBackup(
 function storedStackOf(
   { records: view }: RestoreDeps,
   saved: SavedStack,
-  { drill, only = [] }: RestoreOptions,
+  { only = [] }: RestoreOptions,
 ): StoredStack {
   const { records, backup, volumes } = saved;
   if (records === undefined) throw new ShoalError('conflict', msg('restores.no-definition', { backup: backup.id }));
@@ -136,17 +136,17 @@ function storedStackOf(
     backup: { ...backup, volumes: [...volumes] },
     objects,
     hasOnlyDatabases,
-    ...(drill && { spareBytes: SPARE_BYTES }),
   };
 }
 
 function forkOptionsOf(name: string, request: RestoreOptions, stored?: StoredStack): ForkOptions {
-  const { secrets, lift, ttlMs, healthyDeadlineMs, drill, allowMissing = false } = request;
+  const { secrets, lift, ttlMs, healthyDeadlineMs, drill, isTrial, allowMissing = false } = request;
   // What a backup lacks has been reported.
   return {
     name,
     allowMissing: allowMissing || stored !== undefined,
-    ...withoutUndefined({ secrets, lift, ttlMs, healthyDeadlineMs, drill, stored }),
+    ...withoutUndefined({ secrets, lift, ttlMs, healthyDeadlineMs, drill, isTrial, stored }),
+    ...(drill && { spareBytes: SPARE_BYTES }),
   };
 }
 

@@ -1,5 +1,4 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
@@ -9,7 +8,7 @@ import { DRILL_ACTOR_ID } from '../../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { deployStateOf, forkOf, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { forkActorOf } from '../../forks/core/forks.ts';
-import type { RestoresApi } from './api.ts';
+import type { RestoreOptions, RestoresApi } from './api.ts';
 
 const REMOVAL_MS = 3_600_000;
 
@@ -22,12 +21,12 @@ export const drillActorOf = (view: CatalogView, stack: string): Actor => ({
   id: DRILL_ACTOR_ID,
 });
 
-/** Starts a fork that lasts only as long as the drill or table restore of this step. Returns the id of the fork's operation. */
+/** Starts a fork that lasts only as long as the operation of this step. Returns the id of the fork's operation. */
 export async function startCopy(
   view: CatalogView,
   restores: RestoresApi['restores'],
   step: StepScope,
-  request: RestoreRequest & { readonly as: string },
+  request: RestoreOptions & { readonly as: string },
 ) {
   const { id: drill, stack = '' } = step.record;
   // An earlier steward may have started the restore.

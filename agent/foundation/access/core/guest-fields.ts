@@ -34,7 +34,8 @@ const details = `$.adopt $.allowList $.changedFiles $.command $.confinedTo $.des
   nextCursor nfs.server pointer publicKey pullRequestUrl records.value repositoryDockerfile result.digest secrets.env since slowest.path
   subject template.digest timeZone title unsetEnv url urls versionIds.*
   push.options deploy.options deploys.options silencedUntil $.next effects.next warnings.next advice lastResort lastResort.action
-  next.command next.params next.params.run next.query next.query.keepImageOf next.body action.params action.body`;
+  next.command next.params next.params.run next.query next.query.keepImageOf next.body action.params action.body
+  images.digest images.newDigest images.why settings.window chosen.window`;
 
 /** Options of a container that have a fixed notation, without room for other text. */
 const options = ['stopSignal', ...optionsWhere(({ isShownToGuests }) => isShownToGuests)];

@@ -74,6 +74,8 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'stack.delete',
     'stack.rename',
     'fork.set-limits',
+    'updates.set',
+    'updates.start',
     'stack-forge.set',
     'previews.set',
     'previews.refresh',

@@ -14,6 +14,9 @@ import type { TemplateState } from './template-state.ts';
 export type Deploy = CommandOf<'app.deploy'>;
 type PinnedImages = Pick<Deploy, 'resolvedImage' | 'platforms' | 'extraImages' | 'extraPlatforms'>;
 
+/** The digests that an update gives to some apps, by the name of the app. */
+export type NewImages = ReadonlyMap<string, PinnedImages>;
+
 /** A document whose images are resolved to digests. */
 export type PinnedDocument = Omit<StackDocument, 'apps'> & { readonly apps: readonly PinnedApp[] };
 export type PinnedApp = StackApp & {

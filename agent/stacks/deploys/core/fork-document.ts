@@ -109,13 +109,16 @@ export function adaptToFork(
   if (preview !== undefined) return { document: { ...document, apps: confined }, notices };
   const domain = view.get(ingressSettingsRecord.key())?.domain;
   const { routesOf, notices: ofRoutes } = previewRoutes(confined, [], { stack, domain: domain ?? '', isFork: true });
-  const isServed = ({ internal }: { readonly internal?: boolean }) => domain !== undefined || internal === true;
-  const apps = confined.map(({ ports: _, spec: { ports: __, ...spec }, ...app }) => ({
+  const isPublic = domain !== undefined && !fork.isTrial;
+  const isServed = ({ internal }: { readonly internal?: boolean }) => isPublic || internal === true;
+  const apps = confined.map(({ ports: _, spec: { ports: __, ...spec }, sleepAfterMs, ...app }) => ({
     ...app,
+    // A trial gets no requests, and must watch its apps run.
+    ...(sleepAfterMs !== undefined && !fork.isTrial && { sleepAfterMs }),
     spec,
     routes: routesOf(app.name).filter(isServed),
   }));
-  if (confined.some(({ name }) => !routesOf(name).every(isServed)))
+  if (!fork.isTrial && confined.some(({ name }) => !routesOf(name).every(isServed)))
     notices.push(notice('warning', msg('forks.no-domain')));
   const { notices: ofObjects, ...objects } = ownObjectsOf(document, stack, 'forks.own-copy');
   return { document: { ...document, ...objects, apps }, notices: [...notices, ...ofRoutes, ...ofObjects] };

@@ -25,6 +25,7 @@ import { orderReleaseCommands } from './release-command-order.ts';
 export interface ReleaseCommandsInput {
   readonly stack: string;
   readonly isRollback?: boolean;
+  readonly hasNewImages?: boolean;
   /** Reads the apps of the current deploy. */
   readonly latestApps: () => readonly PinnedApp[];
   readonly fleet: Fleet;
@@ -49,7 +50,8 @@ export function draftReleaseCommands(
     declared.map(({ app }) => app.name),
   );
   if (known.length === 0) return {};
-  const due = declared.filter((each) => !input.isRollback && isDue(draft, input, each)).map(({ app }) => app.name);
+  const hasRunBefore = input.isRollback && !input.hasNewImages;
+  const due = declared.filter((each) => !hasRunBefore && isDue(draft, input, each)).map(({ app }) => app.name);
   const canStay = (name: string, owner: string) => {
     const dependency = byName.get(name);
     if (dependency === undefined || isJob(dependency.app) || dependency.change === 'recreate') return false;

@@ -9,6 +9,8 @@ import type { StackRun } from './operation-types.ts';
 
 /** Drills act for the team of their stack. No user or robot can have this name. */
 export const DRILL_ACTOR_ID = 'shoal:drill';
+/** So do image updates. */
+export const UPDATE_ACTOR_ID = 'shoal:update';
 
 /** Makes an actor acquire a stack's new networks for the team that owns it. */
 export function actingFor(view: CatalogView, stack: string, actor: Actor): Actor {
@@ -24,7 +26,7 @@ export function operationActor(view: CatalogView, { stack, actor: id, actorRole 
   if (actorRole === 'admin') return actingFor(view, stack, { id, role: 'admin' });
   const team = ownerOf(view, 'stack', stack);
   if (team !== undefined && id === teamPushActor(team).id) return teamPushActor(team);
-  if (team !== undefined && id === DRILL_ACTOR_ID) return { id, role: 'member', teams: [{ team, role: 'developer' }] };
+  if (team !== undefined && (id === DRILL_ACTOR_ID || id === UPDATE_ACTOR_ID)) return { id, role: 'member', teams: [{ team, role: 'developer' }] };
   const user = findUser(view, id);
   const current = user
     ? userActor(view, user)

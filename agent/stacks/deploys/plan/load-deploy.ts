@@ -12,13 +12,13 @@ import { deployedVersion } from '../resolve-document.ts';
 import { checkRestrictedRequest } from '../restricted-deploys.ts';
 import type { LoadedRequest, PlanRequest } from '../source/plan-request.ts';
 import { readableSource, withoutFiles } from '../source/stored-source.ts';
-import { attemptToRetry, deployToReset, deployToRestore } from '../stored-deploys.ts';
+import { attemptToRetry, deployToReset, deployToRestore, deployToUpdate } from '../stored-deploys.ts';
 import type { DeployOptions, DeployOrigin, LoadedDeploy, ResolvedDeploy, StackState } from './stages.ts';
 
 // The stage *load* finds the document to deploy, and the source that will be stored with it.
 //
 // - A request has either a document, or changes to the stack's source: Compose files, variables, a commit, a template or a promotion.
-// - A rollback, a retry and a reset of overrides repeat a stored document. That one is resolved already, so no tag is looked up again.
+// - A rollback, a retry, an image update and a reset of overrides repeat a stored document. That one is resolved already, so no tag is looked up again.
 // - The state of the stack is read before its source. If another deploy starts in between, the steward refuses this one.
 
 /** Loads what a deploy deploys. Problems of the Compose files are notices. @throws ShoalError if the request is invalid */
@@ -35,6 +35,13 @@ export async function loadDeploy(
       return fromRollback(deps, stack, origin.to, origin.options);
     case 'retry':
       return { ...readStackState(deps, stack), ...attemptToRetry(deps, origin.operation), isResolved: true };
+    case 'update':
+      return {
+        ...readStackState(deps, stack),
+        ...deployToUpdate(deps, stack, origin.images),
+        isResolved: true,
+        options: { ...origin.options, cause: 'update', isRollback: true, hasNewImages: true, autoPorts: true },
+      };
   }
 }
 

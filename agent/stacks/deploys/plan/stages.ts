@@ -1,6 +1,6 @@
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { StackPlan, StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
-import type { PinnedDocument } from '../core/change-set.ts';
+import type { NewImages, PinnedDocument } from '../core/change-set.ts';
 import type { Draft } from '../core/draft.ts';
 import type { DraftedStack } from '../core/draft-stack.ts';
 import type { StackRun } from '../core/operation-types.ts';
@@ -14,13 +14,16 @@ export type DeployCommand = CommandOf<'stack.deploy'>;
 export interface DeployOptions extends StackRequest, CopyInput, Pick<DeployCommand, 'cause' | 'rollbackTo'> {
   /** Whether the document has run before. That is also so in a reset of overrides, a fork and a restore. */
   readonly isRollback?: boolean;
+  /** Whether such a document has other images this time, so that their release commands run. */
+  readonly hasNewImages?: boolean;
 }
 
-/** What to deploy: the files or the document of a request, an earlier deploy, or the one that has just failed. */
+/** What to deploy: the files or the document of a request, an earlier deploy, the one that has just failed, or the current one with new images. */
 export type DeployOrigin =
   | { readonly kind: 'request'; readonly request: PlanRequest }
   | { readonly kind: 'rollback'; readonly to: number | undefined; readonly options?: DeployOptions | undefined }
-  | { readonly kind: 'retry'; readonly operation: StackRun };
+  | { readonly kind: 'retry'; readonly operation: StackRun }
+  | { readonly kind: 'update'; readonly images: NewImages; readonly options?: DeployOptions };
 
 /** The state of a stack before its source was read. */
 export interface StackState {

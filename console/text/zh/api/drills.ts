@@ -10,9 +10,9 @@ export const drills = {
   'drills.failed': '堆栈 {stack} 的上一次演练失败：{reason}',
   'drills.missed': '堆栈 {stack} 应在 {at} 进行的演练未按时开始。请检查：shoal backup drill {stack} --history',
   'drills.leftover':
-    '堆栈 {stack} 的演练或表恢复未能移除其副本。Shoal 会继续尝试。请检查所有主机是否健康：shoal host ls',
+    '堆栈 {stack} 的演练、表恢复或更新未能移除其副本。Shoal 会继续尝试。请检查所有主机是否健康：shoal host ls',
   'drills.event-started': '已请求堆栈 {stack} 的演练',
   'drills.no-backup': '堆栈“{stack}”没有这样的备份。创建备份：shoal backup create {stack}',
-  'drills.waiting': '等待其他演练结束',
+  'drills.waiting': '等待其他演练和试运行结束',
   'drills.empty': '备份中没有它们的数据，因此以空数据启动：{names}。',
 };

@@ -3,7 +3,7 @@ export const mapping = {
   'mapping.ignored': '已忽略：{reason}',
   'mapping.unknown-key': '未知的键。请删除它，或让名称以“x-”开头。',
   'mapping.misspelled-key': '未知的键。是否应为“{key}”？',
-  'mapping.extension-misplaced': '请将 x-shoal 直接放在服务或顶层卷下。',
+  'mapping.extension-misplaced': '请将 x-shoal 直接放在服务或顶层卷下，或放在顶层。',
   'mapping.expected-mapping': '应为键值映射。',
   'mapping.expected-text': '应为单个值，而不是列表或映射。',
   'mapping.expected': '该值无效或不受支持。可用的值如：{example}',

@@ -32,7 +32,7 @@ export const BackupOrigin = Type.Object({
 });
 export type BackupOrigin = Type.Static<typeof BackupOrigin>;
 
-export const BackupCause = Type.Enum(['manual', 'schedule', 'release-command', 'restore', 'fork', 'upload', 'base'], {
+export const BackupCause = Type.Enum(['manual', 'schedule', 'release-command', 'update', 'restore', 'fork', 'upload', 'base'], {
   description:
     'Why it was taken. `restore` has the data that a restore has replaced. `base` starts the log archive of a database.',
 });

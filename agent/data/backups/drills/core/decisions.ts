@@ -3,6 +3,7 @@ import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import { TableRestore } from '../../../../../protocol/schemas/data/backups/restore.ts';
 import { DrillInput } from '../../../../../protocol/schemas/data/backups/schedule.ts';
+import { UpdateInput } from '../../../../../protocol/schemas/data/update.ts';
 import { Name } from '../../../../../protocol/schemas/foundation/common.ts';
 import type { OperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
 import {
@@ -27,9 +28,19 @@ export const drillOperation = operationType('drill', Type.Object({ ...DrillInput
 
 export const tableOperation = operationType('table-restore', TableRestore);
 
+/** The later `updates` module runs it. Its trial takes turns with drills, and their controller removes what it leaves. */
+export const updateOperation = operationType('update', UpdateInput);
+
 /** Checks whether an operation makes a temporary fork. */
 export const hasCopy = (operation: OperationRecord | undefined) =>
-  drillOperation.is(operation) || tableOperation.is(operation);
+  drillOperation.is(operation) || tableOperation.is(operation) || updateOperation.is(operation);
+
+/** Lists the drills and the updates with a trial that run or wait, oldest first. */
+export const takingTurnsOf = (view: CatalogView) =>
+  runningOperationsOf(view)
+    .filter(hasCopy)
+    .filter((each) => drillOperation.is(each) || (updateOperation.is(each) && each.input.action === 'update'))
+    .sort((a, b) => compareText(a.id, b.id));
 
 /** Lists the drills that run or wait, oldest first. */
 export const runningDrillsOf = (view: CatalogView) =>
@@ -38,7 +49,7 @@ export const runningDrillsOf = (view: CatalogView) =>
     .sort((a, b) => compareText(a.id, b.id));
 
 /** All drills of a stack use one name, because a team keeps each name that it has used. Another team cannot guess it. */
-export function copyNameOf(view: CatalogView, stack: string, purpose: 'drill' | 'table'): string {
+export function copyNameOf(view: CatalogView, stack: string, purpose: 'drill' | 'table' | 'trial'): string {
   const { stackCreatedAt, owner } = backupOriginOf(view, stack);
   const hash = hashHex([stack, stackCreatedAt, owner?.createdAt].join(' '));
   return `${stack.slice(0, 24).replace(/-+$/, '')}-${purpose}-${hash.slice(0, 8)}`;

@@ -57,6 +57,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('volumes volumecopies volumedeletions seeds databases', byStack),
   ...each('backups drills backupschedules schedulestates restorechunks walarchives walpieces', byStack),
   ...each('adoptedprojects adoptionhosts', byAdmins),
+  ...each('updatepolicies updatestates', byStack),
   ...each('previews pullrequests forges forgestatuses dblinks', byStack),
   ...each('floating', ([stack, app]) => account('stack', app && stack)),
   ...each('namespaces', ([name]) => account('namespace', name)),
