@@ -161,6 +161,7 @@ const controls: readonly (readonly [command: string, Target, control: MessageKey
   ],
   ['stack deploy', stack(), 'link.deployHead', '--head'],
   ['stack env (set|rm)', stack('variables'), 'link.variables', '|--env-file'],
+  ['stack updates (ls|set|run)', stack('updates'), 'link.updates', '|--(on|window|secret|min-age|digest)( --force)?'],
   ['stack preview (set|approve)', stack('previews'), 'link.previews', '|--enable'],
   ['stack (forge|webhook|disconnect)', stack('settings'), 'nav.settings', '|--token-secret|--type --forge-url'],
   ['stack fork', stack('settings'), 'link.fork', '|--secret|--allow-missing'],

@@ -98,6 +98,10 @@ export const actionTexts = {
     en: ['Set up autoscaling', 'autoscale scale hpa'],
     zh: ['设置自动伸缩', '自动扩容 弹性'],
   },
+  updates: {
+    en: ['Update images automatically', 'watchtower pull digest upstream'],
+    zh: ['自动更新镜像', '上游 摘要 拉取'],
+  },
   previews: {
     en: ['Preview pull requests', 'pr merge review branch'],
     zh: ['预览拉取请求', '合并请求 分支'],

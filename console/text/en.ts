@@ -793,6 +793,7 @@ export const en = {
   'link.memory': 'Change the memory limit',
   'link.open': 'Open {name}',
   'link.operation': 'Open the operation',
+  'link.updates': 'Updates',
   'link.previews': 'Previews',
   'link.promote': 'Promote',
   'link.postgres': 'Add PostgreSQL',

@@ -229,6 +229,7 @@ interface Schemas {
   StackRequest: Static<typeof import('../schemas/stacks/stack.ts').StackRequest>;
   StackRollbackRequest: Static<typeof import('../schemas/stacks/stack.ts').StackRollbackRequest>;
   StackSettings: Static<typeof import('../schemas/stacks/stack-source.ts').StackSettings>;
+  StackUpdates: Static<typeof import('../schemas/data/update.ts').StackUpdates>;
   StartBuildRequest: Static<typeof import('../schemas/stacks/build.ts').StartBuildRequest>;
   TakenAddress: Static<typeof import('../schemas/traffic/floating.ts').TakenAddress>;
   Team: Static<typeof import('../schemas/tenancy/team-requests.ts').Team>;
@@ -246,6 +247,8 @@ interface Schemas {
   TransferPlan: Static<typeof import('../schemas/tenancy/team-requests.ts').TransferPlan>;
   TransferRequest: Static<typeof import('../schemas/tenancy/team-requests.ts').TransferRequest>;
   UnlinkRequest: Static<typeof import('../schemas/data/database-link.ts').UnlinkRequest>;
+  UpdatePolicyChange: Static<typeof import('../schemas/data/update.ts').UpdatePolicyChange>;
+  UpdateRequest: Static<typeof import('../schemas/data/update.ts').UpdateRequest>;
   UpgradeRequest: Static<typeof import('../schemas/fleet/release.ts').UpgradeRequest>;
   Upstream: Static<typeof import('../schemas/images/upstream.ts').upstreams.item>;
   UpstreamChange: Static<typeof import('../schemas/images/upstream.ts').upstreams.change>;
@@ -1056,7 +1059,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled' | 'superseded'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'adoption-finish' | 'adoption-undo' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-adopt' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-repair' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restart-apps' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-adopt' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'start-apps' | 'stop-apps' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-switch' | 'volume-seed' | 'volume-file-restore' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled' | 'superseded'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'adoption-finish' | 'adoption-undo' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-adopt' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-repair' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restart-apps' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-adopt' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'start-apps' | 'stop-apps' | 'table-restore' | 'update' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-switch' | 'volume-seed' | 'volume-file-restore' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1143,6 +1146,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Token']>; nextCursor?: string };
     item: Schemas['Token'];
+  };
+  listUpdates: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
+    response: { items: Array<Schemas['StackUpdates']>; nextCursor?: string };
+    item: Schemas['StackUpdates'];
   };
   listUpstreams: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
@@ -1524,7 +1532,7 @@ export interface RouteTypes {
   };
   setForkLimits: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['ForkLimitsChange'] };
-    response: { source: string; deploy?: number; dataAt: string; limits: Array<'cron' | 'network' | 'url'>; drill?: string; withheldSecrets: Array<string>; databaseSecrets: Array<string>; emptyVolumes: Array<string> };
+    response: { source: string; deploy?: number; dataAt: string; limits: Array<'cron' | 'network' | 'url'>; drill?: string; isTrial?: boolean; withheldSecrets: Array<string>; databaseSecrets: Array<string>; emptyVolumes: Array<string> };
   };
   setGrant: {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
@@ -1554,6 +1562,10 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['StackForgeChange'] };
     response: Schemas['StackForge'];
   };
+  setUpdates: {
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['UpdatePolicyChange'] };
+    response: Schemas['StackUpdates'];
+  };
   setWebhook: {
     request: { params: { stack: string | number }; query?: never; body: Schemas['WebhookChange'] };
     response: Schemas['BuildWebhook'];
@@ -1573,6 +1585,10 @@ export interface RouteTypes {
   startRun: {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['RunRequest'] };
     response: Schemas['Run'];
+  };
+  startUpdate: {
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['UpdateRequest'] };
+    response: Schemas['Operation'];
   };
   stopGrantUses: {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantStop'] };
@@ -1899,6 +1915,7 @@ export const routes = {
   listTemplateLibraries: { method: 'GET', path: '/v1/template-libraries' },
   listTemplates: { method: 'GET', path: '/v1/templates' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
+  listUpdates: { method: 'GET', path: '/v1/updates' },
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
   listUsers: { method: 'GET', path: '/v1/users' },
   listVersions: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/versions' },
@@ -1999,11 +2016,13 @@ export const routes = {
   setSecret: { method: 'PUT', path: '/v1/stacks/{stack}/secrets/{secret}', hasBody: true },
   setStack: { method: 'PATCH', path: '/v1/stacks/{stack}', hasBody: true },
   setStackForge: { method: 'PUT', path: '/v1/stacks/{stack}/forge', hasBody: true },
+  setUpdates: { method: 'PUT', path: '/v1/stacks/{stack}/updates', hasBody: true },
   setWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/git/webhook', hasBody: true },
   signInToRoute: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}/sign-in', hasBody: true, hasIdempotencyKey: true },
   startBuild: { method: 'POST', path: '/v1/stacks/{stack}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },
   startOidcSignIn: { method: 'POST', path: '/v1/sign-in/oidc', hasBody: true },
   startRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
+  startUpdate: { method: 'POST', path: '/v1/stacks/{stack}/updates', hasBody: true, hasIdempotencyKey: true },
   stopGrantUses: { method: 'POST', path: '/v1/teams/{team}/grants/{cluster}/stop', hasBody: true, hasIdempotencyKey: true },
   stopRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
   switchToOldCopy: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}/switch', hasBody: true, hasIdempotencyKey: true },

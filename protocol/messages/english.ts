@@ -103,6 +103,7 @@ import { traps } from './traps.ts';
 import { triggers } from './triggers.ts';
 import { trust } from './trust.ts';
 import { unpack } from './unpack.ts';
+import { updates } from './updates.ts';
 import { uplink } from './uplink.ts';
 import { users } from './users.ts';
 import { volumeFiles } from './volume-files.ts';
@@ -218,6 +219,7 @@ export const english = {
   ...triggers,
   ...trust,
   ...unpack,
+  ...updates,
   ...uplink,
   ...users,
   ...volumeFiles,

@@ -31,6 +31,7 @@ export const steps = {
   'steps.start-trial': 'Start a temporary copy of the stack',
   'steps.try-current-images': 'Check the copy with the current images',
   'steps.try-new-images': 'Deploy the new images in the copy, and check it',
+  'steps.end-trial': 'Remove the copy',
   'steps.back-up-data': 'Back up the stack',
   'steps.deploy-images': 'Deploy the new images',
   'steps.measure-downtime': 'Wait for the ports, and measure the downtime',

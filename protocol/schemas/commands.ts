@@ -10,6 +10,7 @@ import { databaseLinkCommands } from './data/database-link.ts';
 import { forkCommands } from './data/fork.ts';
 import { previewCommands } from './data/preview.ts';
 import { stackRenameCommands } from './data/stack-rename.ts';
+import { updateCommands } from './data/update.ts';
 import { adoptionCommands } from './fleet/adoption.ts';
 import { rebootCommands } from './fleet/reboot.ts';
 import { meshReleaseCommands } from './fleet/release.ts';
@@ -79,6 +80,7 @@ export const Command = Type.Union([
   ...forkCommands,
   ...previewCommands,
   ...stackRenameCommands,
+  ...updateCommands,
   ...adoptionCommands,
   ...rebootCommands,
   ...meshReleaseCommands,

@@ -9,7 +9,8 @@ export const RELEASE_COMMAND_SUFFIX = '-release-command';
 export const isCopyName = (name: string): boolean => /-(drill|table|trial)-[0-9a-f]{8}$/.test(name);
 
 /** Checks whether a text may have one of these names. */
-export const hasInternalName = (text: string): boolean => /-release-command\b|-(drill|table|trial)-[0-9a-f]{8}/.test(text);
+export const hasInternalName = (text: string): boolean =>
+  /-release-command\b|-(drill|table|trial)-[0-9a-f]{8}/.test(text);
 
 const COPY = /(?<![a-z0-9-])[a-z0-9-]{1,48}-(?:drill|table|trial)-[0-9a-f]{8}(\/|--?|\b)/g;
 /** Also matches the rest of the name of a replica or a container. */

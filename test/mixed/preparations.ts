@@ -31,7 +31,7 @@ const CANARY = [step('upgrade-app', { canary: true, tag: 2, 'stops first': false
 
 /** The steps that create what an action needs, by the actions that need it. */
 const byActions: Readonly<Record<string, readonly Preparation[]>> = {
-  'remove-stack rename-stack transfer-stack build-upload add-route apply': STACK,
+  'remove-stack rename-stack transfer-stack build-upload add-route apply update-images': STACK,
   'upgrade-app scale restart-app set-app remove-app undeploy': STACK,
   'stop-container restart-container kill-container remove-container delete-route': STACK,
   'set-variable promote apply-earlier-export': SOURCE,

@@ -40,7 +40,11 @@ type TaskRequest = Type.Static<typeof TaskRequest>;
 const taskStream = defineStream('databases.task', { request: TaskRequest, timeoutMs: 30_000, toWorkers: true });
 
 /** A database server's container. */
-export const Server = Type.Object({ ...Type.Omit(TaskRequest, ['task']).properties, engine: DatabaseEngine, hostId: HostIdSchema });
+export const Server = Type.Object({
+  ...Type.Omit(TaskRequest, ['task']).properties,
+  engine: DatabaseEngine,
+  hostId: HostIdSchema,
+});
 export type Server = Type.Static<typeof Server>;
 
 /** A container of any app. */
@@ -83,7 +87,12 @@ export class ContainerTasks {
     return this.#run(server, [...command], input, signal);
   }
 
-  async *#run({ hostId, ...server }: AnyContainer, task: TaskRequest['task'], input: Bytes | undefined, signal: AbortSignal) {
+  async *#run(
+    { hostId, ...server }: AnyContainer,
+    task: TaskRequest['task'],
+    input: Bytes | undefined,
+    signal: AbortSignal,
+  ) {
     const { calls } = this.#deps;
     const request = { ...server, task };
     if (hostId === calls.hostId) yield* this.#runLocal(request, input, signal);

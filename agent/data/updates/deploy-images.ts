@@ -62,7 +62,10 @@ function replacedAppsOf(deps: UpdatesDeps, stack: string): string[] {
 function appsOf({ records }: UpdatesDeps, { stack, targets }: ImagesOrder) {
   const names = [...new Set(targets.map(({ app }) => app))];
   const { apps } = inventoryOf(records, stack);
-  return { ofSource: names.filter((name) => apps.includes(name)), others: names.filter((name) => !apps.includes(name)) };
+  return {
+    ofSource: names.filter((name) => apps.includes(name)),
+    others: names.filter((name) => !apps.includes(name)),
+  };
 }
 
 /** Plans the deploy of the apps of the source, if any of them is updated. It changes nothing. @throws ShoalError why it cannot run */

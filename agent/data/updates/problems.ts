@@ -21,7 +21,10 @@ function* findRejected(images: StackImages): Generator<Finding> {
   const { stack, uses, state } = images;
   for (const { digest: full, at, operationId, reason } of state.skipped) {
     const use = uses.find(
-      (each) => each.isFollowed && watchedOf(images, each)?.latest?.digest === full && statusOf(images, each).state === 'skipped',
+      (each) =>
+        each.isFollowed &&
+        watchedOf(images, each)?.latest?.digest === full &&
+        statusOf(images, each).state === 'skipped',
     );
     if (use === undefined || reason === undefined) continue;
     const digest = shortDigestOf(full);
@@ -58,9 +61,20 @@ function findBlocked(images: StackImages): Finding | undefined {
     const { image } = use;
     const { failure, tooYoungSince } = watchedOf(images, use) ?? {};
     if (failure && failure.count >= FAILURES_BEFORE_PROBLEM)
-      return { ...common, evidence: msg('updates.lookup-failed', { image, reason: fromDetail(failure) }), advice: msg('updates.fix-lookup') };
-    if (tooYoungSince && waiting.includes(use) && msOf(state.checkedAt) - msOf(tooYoungSince) > TOO_YOUNG_MS + settings.minAgeMs)
-      return { ...common, evidence: msg('updates.always-too-young', { stack, image, age: formatDuration(settings.minAgeMs) }) };
+      return {
+        ...common,
+        evidence: msg('updates.lookup-failed', { image, reason: fromDetail(failure) }),
+        advice: msg('updates.fix-lookup'),
+      };
+    if (
+      tooYoungSince &&
+      waiting.includes(use) &&
+      msOf(state.checkedAt) - msOf(tooYoungSince) > TOO_YOUNG_MS + settings.minAgeMs
+    )
+      return {
+        ...common,
+        evidence: msg('updates.always-too-young', { stack, image, age: formatDuration(settings.minAgeMs) }),
+      };
   }
   return undefined;
 }

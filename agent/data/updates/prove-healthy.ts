@@ -51,18 +51,28 @@ async function runCheck(deps: UpdatesDeps, step: StepScope, copy: string, { app,
   step.progress({ status: msg('updates.checking', { app }) });
   const late = new AbortController();
   using timer = new DisposableStack();
-  timer.defer(clock.after(CHECK_TIMEOUT_MS, () => late.abort(new ShoalError('timeout', msg('updates.checking', { app })))));
+  timer.defer(
+    clock.after(CHECK_TIMEOUT_MS, () => late.abort(new ShoalError('timeout', msg('updates.checking', { app })))),
+  );
   const place = { hostId: container.hostId, containerId: container.id, tenant: access.tenantOf(step.actor, copy) };
   let output = '';
   const run = async () => {
-    for await (const bytes of databaseTasks.exec(place, command, undefined, AbortSignal.any([step.signal, late.signal])))
+    for await (const bytes of databaseTasks.exec(
+      place,
+      command,
+      undefined,
+      AbortSignal.any([step.signal, late.signal]),
+    ))
       output = lastLines(output + Buffer.from(bytes).toString());
   };
   const failure = await failureOf(run());
   step.signal.throwIfAborted();
   if (failure === undefined) return;
   if (late.signal.aborted)
-    throw new ShoalError('container-exited', msg('updates.check-too-slow', { app, duration: formatDuration(CHECK_TIMEOUT_MS) }));
+    throw new ShoalError(
+      'container-exited',
+      msg('updates.check-too-slow', { app, duration: formatDuration(CHECK_TIMEOUT_MS) }),
+    );
   const exit = findMessage(failure.codedMessage, 'databases.task-failed')?.params;
   if (exit === undefined) throw failure;
   const text = `${output.trim()}\n${String(exit.output)}`.trim();

@@ -37,7 +37,11 @@ export const runningUpdateOf = ({ records }: Pick<UpdatesDeps, 'records'>, stack
   [lockHolderOf(records, { stack, name: updateOperation.kind })].find(updateOperation.is);
 
 /** Lists the apps among some in which nothing but their start can be checked. */
-export function uncheckedAppsOf({ records, view }: UpdatesDeps, { stack, settings }: StackImages, names: readonly string[]) {
+export function uncheckedAppsOf(
+  { records, view }: UpdatesDeps,
+  { stack, settings }: StackImages,
+  names: readonly string[],
+) {
   if (settings.checks.length > 0) return [];
   return runningAppsOf(records, stack).flatMap(({ app, version }) => {
     const hasCheck = version.spec.health ?? view.containersOf(stack, app.name).find(({ health }) => health !== 'none');

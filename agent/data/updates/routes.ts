@@ -39,7 +39,8 @@ export const updateRoutes = defineRoutes<UpdatesApi & CatalogApi>('stacks', (api
     id: 'setUpdates',
     needs: ['updates.set', 'stack'],
     summary: 'Turn image updates on or off, or change their settings',
-    description: 'These choices win over the Compose files. The `notices` of the response say what a trial will not prove.',
+    description:
+      'These choices win over the Compose files. The `notices` of the response say what a trial will not prove.',
     params: Type.Object({ stack: Name }),
     body: UpdatePolicyChange,
     example: { isEnabled: true, window: 'sun 02:00-05:00' },

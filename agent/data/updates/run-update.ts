@@ -40,7 +40,13 @@ import { lookUpTags, stateWrites } from './watch-images.ts';
 const FAULTS_OF_IMAGES: readonly ErrorCode[] = ['container-exited', 'container-unhealthy', 'create-failed'];
 /** A step that took longer has probably been frozen, and its deadlines have passed without the apps being at fault. */
 const TRUSTED_MS = 12 * 3_600_000;
-const TRIAL_STEPS: readonly StepName[] = ['wait-for-drills', 'start-trial', 'try-current-images', 'try-new-images', 'remove-copy'];
+const TRIAL_STEPS: readonly StepName[] = [
+  'wait-for-drills',
+  'start-trial',
+  'try-current-images',
+  'try-new-images',
+  'end-trial',
+];
 
 type Update = Op<UpdateInput>;
 
@@ -118,7 +124,13 @@ async function choose(deps: UpdatesDeps, op: Update, step: StepScope): Promise<P
   if (targets.length === 0) return plan;
   checkUnchanged(deps, stack, plan);
   await planSourceUpdate(deps, orderOf(deps, op, plan), { actor: step.actor, signal: step.signal });
-  const unchecked = needsTrial ? uncheckedAppsOf(deps, images, targets.map(({ app }) => app)) : [];
+  const unchecked = needsTrial
+    ? uncheckedAppsOf(
+        deps,
+        images,
+        targets.map(({ app }) => app),
+      )
+    : [];
   if (unchecked.length > 0) op.note(msg('updates.unchecked', { names: unchecked }));
   return plan;
 }
@@ -157,21 +169,35 @@ async function runTrial(deps: UpdatesDeps, op: Update, { targets }: Plan, progre
   );
   progress.stage = 'passed';
   // The copy goes first, because the deploy may need its room. One that stays is a problem of its own.
-  await failureOf(op.step('remove-copy', remove));
+  await failureOf(op.step('end-trial', remove));
 }
 
-async function startTrial(deps: UpdatesDeps, { stack, input: { copy } }: Update, step: StepScope, targets: readonly Target[]) {
+async function startTrial(
+  deps: UpdatesDeps,
+  { stack, input: { copy } }: Update,
+  step: StepScope,
+  targets: readonly Target[],
+) {
   const { records, platform, clock } = deps;
   const { secrets, allowMissing } = deps.imagesOf(stack).settings;
   const { healthyDeadlineMs } = scheduleOf(records, stack).drill ?? {};
   const data = trialDataOf(records, stack, allowMissing, clock.nowMs());
-  const request = { ...data, as: copy, isTrial: true, secrets, allowMissing, ...(healthyDeadlineMs && { healthyDeadlineMs }) };
+  const request = {
+    ...data,
+    as: copy,
+    isTrial: true,
+    secrets,
+    allowMissing,
+    ...(healthyDeadlineMs && { healthyDeadlineMs }),
+  };
   await step.join(await startCopy(records, platform.restores, step, request));
   const running = runningAppsOf(records, copy).flatMap(({ version }) => upstreamImagesOf(version));
   const isCopied = ({ app, container, from }: Target) =>
     running.some((each) => each.app === app && each.container === container && each.digest === from);
   if (!targets.every(isCopied)) throw new ShoalError('interrupted', msg('updates.stack-changed'));
-  step.summary = { message: data.backup ? msg('updates.from-backup', { id: data.backup }) : msg('updates.from-new-copy') };
+  step.summary = {
+    message: data.backup ? msg('updates.from-backup', { id: data.backup }) : msg('updates.from-new-copy'),
+  };
 }
 
 /** Runs a part of a trial. If it fails while something else is wrong, its apps do not get the blame. @throws ShoalError */
@@ -181,7 +207,9 @@ async function unlessDisturbed({ records, view, clock }: UpdatesDeps, copy: stri
   if (failure === undefined) return;
   const isExcused =
     clock.monotonicMs() - startedMs > TRUSTED_MS || isDisturbed(records, copy, (app) => view.containersOf(copy, app));
-  throw isExcused && FAULTS_OF_IMAGES.includes(failure.code) ? new ShoalError('interrupted', failure.codedMessage) : failure;
+  throw isExcused && FAULTS_OF_IMAGES.includes(failure.code)
+    ? new ShoalError('interrupted', failure.codedMessage)
+    : failure;
 }
 
 /** Says why a scheduled update may no longer deploy. */
@@ -211,7 +239,9 @@ async function backUp(deps: UpdatesDeps, op: Update, step: StepScope, plan: Plan
     step.summary = { message: msg('updates.no-data'), isSkipped: true };
     return true;
   }
-  const failure = await failureOf(step.run({ kind: 'backup.create', stack, cause: 'update', places, isDefault, ...(only && { only }) }));
+  const failure = await failureOf(
+    step.run({ kind: 'backup.create', stack, cause: 'update', places, isDefault, ...(only && { only }) }),
+  );
   step.signal.throwIfAborted();
   if (failure) throw new ShoalError(failure.code, msg('updates.backup-failed', { reason: failure.codedMessage }));
   return true;

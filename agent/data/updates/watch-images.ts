@@ -38,7 +38,11 @@ const DEBOUNCE_MS = 1_000;
 
 async function lookUp({ records, platform }: UpdatesDeps, stack: string, image: string, signal: AbortSignal) {
   try {
-    const found = await resolveImage(platform, image, '/image', { actor: updateActorOf(records, stack), stack, signal });
+    const found = await resolveImage(platform, image, '/image', {
+      actor: updateActorOf(records, stack),
+      stack,
+      signal,
+    });
     // The name now stands for an image in the mesh or in Docker's own store.
     const isUpstream = found !== undefined && upstreamOf(found.repository) !== undefined;
     return isUpstream ? { image, digest: found.digest } : { image, failure: msg('updates.not-upstream', { image }) };

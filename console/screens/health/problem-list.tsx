@@ -34,6 +34,7 @@ function linkOf({ kind, subject, stack, app, hostId, operationId }: HealthProble
   if (operationId) return linkTo(['operations', operationId]);
   if (stack && app) return linkTo(['apps', stack, app]);
   if (['volume', 'standby'].includes(topic) && subject !== stack) return linkTo(['volumes', ...subject.split('/')]);
+  if (stack && topic === 'update') return linkTo(['stacks', stack, 'updates']);
   if (stack) return linkTo(['stacks', stack, ...(['backup', 'drill', 'volume'].includes(topic) ? ['data'] : [])]);
   return screens[topic] ?? linkTo(hostId ? ['hosts', hostId] : ['events']);
 }

@@ -76,6 +76,7 @@ export const actions: Readonly<Record<ActionId, Action>> = {
   start: action('container.power', stackTab('overview'), 'container.start'),
   scale: action('app.scale', panel('service'), 'scale.action'),
   autoscale: action('autoscale.set', panel('service'), 'autoscale.action'),
+  updates: action('updates.set', stackTab('updates')),
   previews: action('previews.set', stackTab('previews', 'gitStack')),
   addDatabase: action('database.create', page('new/database')),
   connectDatabase: action('shell.open', panel('database'), 'link.shell'),

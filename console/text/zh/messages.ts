@@ -779,6 +779,7 @@ export const zh: Messages = {
   'link.memory': '修改内存上限',
   'link.open': '打开 {name}',
   'link.operation': '打开该操作',
+  'link.updates': '更新',
   'link.previews': '预览',
   'link.promote': '晋级',
   'link.postgres': '添加 PostgreSQL',

@@ -159,5 +159,9 @@ export type StackUpdates = Type.Static<typeof StackUpdates>;
 
 export const updateCommands = [
   command('updates.set', { stack: Name, ...UpdatePolicyChange.properties }),
-  command('updates.start', { stack: Name, ...UpdateRequest.properties, isScheduled: UpdateInput.properties.isScheduled }),
+  command('updates.start', {
+    stack: Name,
+    ...UpdateRequest.properties,
+    isScheduled: UpdateInput.properties.isScheduled,
+  }),
 ] as const;

@@ -55,6 +55,7 @@ export type StepVerb =
   | 'discard-copies'
   | 'download-release'
   | 'drain'
+  | 'end-trial'
   | 'fill-volumes'
   | 'keep-apps'
   | 'keep-data'

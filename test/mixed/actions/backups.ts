@@ -256,6 +256,20 @@ export const backupActions: Readonly<Record<string, Action>> = {
       request: { body: { stack, drill: expression ? { schedule: { expression } } : null } },
     };
   }),
+  'set-updates': sends('setUpdates', { ...backups, weight: 0.6 }, (turn) => {
+    const stack = turn.stackName();
+    const isEnabled = turn.dice.chance('on', 0.7);
+    const minAgeMs = turn.maybe('at once', 0, 0.5);
+    return {
+      command: `stack updates set ${stack} --reset${flags({ on: isEnabled, off: !isEnabled, 'min-age': minAgeMs?.toString() })}`,
+      request: { params: { stack }, body: { reset: true, isEnabled, minAgeMs } },
+    };
+  }),
+  'update-images': sends('startUpdate', { ...backups, weight: 0.6 }, async (turn) => {
+    const { name: stack } = (await turn.stack()) ?? {};
+    if (stack === undefined) return;
+    return { command: `stack updates run ${stack}`, request: { params: { stack }, body: {} } };
+  }),
 
   fork: sends('restoreStack', { ...forks, weight: 2 }, async (turn) => {
     const stack = await turn.stack(({ hasSource }) => hasSource);

@@ -110,6 +110,10 @@ export const carryOver: Readonly<Record<string, Partial<Record<Copy, Cell>>>> = 
     promotion: OF_TARGET,
     export: CONFIGURATION,
   },
+  updatepolicies: notBackedUp(
+    'After a restore, the user opts in again, so that no update replaces the restored images',
+  ),
+  updatestates: OF_WORK,
   gitstacks: {
     backup: leftOut(CONNECT_AGAIN),
     fork: NO_GIT,

@@ -10,7 +10,11 @@ import type { Period, SentRequest } from './period.ts';
 export type Kinds = ReadonlySet<string>;
 const NONE: Kinds = new Set();
 /** A record of these kinds stays when its settings return to their defaults, and then has nothing to copy. */
-const SETTINGS: Readonly<Record<string, string>> = { backupschedules: 'backup-schedule *', previews: 'git previews' };
+const SETTINGS: Readonly<Record<string, string>> = {
+  backupschedules: 'backup-schedule *',
+  previews: 'git previews',
+  updatepolicies: 'updates *',
+};
 
 /** Returns the kinds of each stack's records, by the stack's first name. It is empty where the world cannot read the catalog. */
 export function kindsByStack({ world }: Run, host: string, facts?: Facts): Map<string, Kinds> {

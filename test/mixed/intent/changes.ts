@@ -65,7 +65,7 @@ const ofStack = (stack: string) => [
   `${stack} app * setting *`,
   `${stack} app * version *`,
   `${stack} bin|git|variable|password`,
-  `${stack} secret|database|link|build-definition|backup-schedule *`,
+  `${stack} secret|database|link|build-definition|backup-schedule|updates *`,
 ];
 
 type Rows = { readonly [N in RouteName]?: (request: Sent<N>) => Changes };
@@ -233,6 +233,10 @@ const dataRows: Rows = {
     };
     return { sets, may: reset ? [`${key} drill`] : [] };
   },
+  setUpdates: ({ params: { stack }, body: { isEnabled, minAgeMs } = {} }) => ({
+    sets: { [`${stack} updates enabled`]: isEnabled ?? undefined, [`${stack} updates min-age`]: minAgeMs ?? undefined },
+  }),
+  startUpdate: () => ({}),
   restoreStack({ params: { stack }, body: { as, isDrill, table, file, isDataOnly, only } = {} }) {
     if (isDrill || table || file) return {};
     // A fork that fails is removed.

@@ -212,6 +212,10 @@ async function readSchedules(admin: Client, add: Add): Promise<void> {
     add(`${stack} backup-schedule enabled`, chosen.includes('isEnabled') ? isEnabled : undefined);
     add(`${stack} backup-schedule drill`, drill?.schedule.expression);
   }
+  for (const { stack, chosen } of await admin.list('listUpdates')) {
+    add(`${stack} updates enabled`, chosen.isEnabled);
+    add(`${stack} updates min-age`, chosen.minAgeMs);
+  }
 }
 
 async function readImages(admin: Client, add: Add, hasVariants: boolean): Promise<void> {

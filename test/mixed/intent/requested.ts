@@ -35,7 +35,7 @@ const touches = ({ may, sets }: SentRequest, key: string) => sets.has(key) || is
 function ownersOf(key: string): string[] {
   const words = key.split(' ');
   const owners = words.map((_, at) => words.slice(0, at).join(' ')).slice(2);
-  return isAny(['* setting|backup-schedule *', '* variable|password'], key) ? words.slice(0, 1) : owners;
+  return isAny(['* setting|backup-schedule|updates *', '* variable|password'], key) ? words.slice(0, 1) : owners;
 }
 
 export function checkRequested(period: Period): void {

@@ -49,7 +49,7 @@ const OF_DEVELOPERS =
   putBuildDefinition deleteBuildDefinition startBuild cancelBuild rerunBuild buildUpload uploadBuildContext
   createVolume moveVolume resetVolume deleteVolume updateVolume failOverVolume deleteOldCopy switchToOldCopy convertOldCopy
   createDatabase adoptDatabase deleteDatabase convertDatabase upgradeDatabase importDatabase uploadDatabaseDump
-  rotateDatabasePassword uploadBackup setForkLimits setStackForge`.split(/\s+/);
+  rotateDatabasePassword uploadBackup setForkLimits setStackForge setUpdates startUpdate`.split(/\s+/);
 
 const ofDeploy = ({ params, body }: Sent<'planStack'>) =>
   [params.stack, ...(body?.promote ? [body.promote.from] : [])].map(developer);

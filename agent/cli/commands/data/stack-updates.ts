@@ -11,6 +11,7 @@ import type { Session } from '../../session.ts';
 import { withExamples } from '../../short-help.ts';
 import { formatAge, formatDuration, printable } from '../../view/format.ts';
 import { fieldLines } from '../../view/table.ts';
+import { watchOperation } from '../../watch.ts';
 
 interface SetFlags {
   readonly on?: boolean;
@@ -135,7 +136,7 @@ async function list(session: Session, { refresh }: { readonly refresh?: boolean 
   const api = await session.api();
   if (refresh && stack !== undefined) {
     const { operationId = '' } = await api.send('startUpdate', { params: { stack }, body: { action: 'look-up' } });
-    await awaitOperation(session, operationId);
+    await watchOperation(session, operationId, { isSilent: true });
   }
   const all = await api.list('listUpdates', { query: { stack } });
   if (stack !== undefined && all[0] !== undefined) return printStack(session, all[0]);

@@ -121,11 +121,7 @@ async function openBackup(
 }
 
 /** Returns what a fork of a saved stack is made from. @throws ShoalError conflict */
-function storedStackOf(
-  { records: view }: RestoreDeps,
-  saved: SavedStack,
-  { only = [] }: RestoreOptions,
-): StoredStack {
+function storedStackOf({ records: view }: RestoreDeps, saved: SavedStack, { only = [] }: RestoreOptions): StoredStack {
   const { records, backup, volumes } = saved;
   if (records === undefined) throw new ShoalError('conflict', msg('restores.no-definition', { backup: backup.id }));
   // A copy changes no tag.

@@ -135,7 +135,11 @@ const triedAlone = (state: UpdateState, digests: readonly string[]): UpdateState
   ),
 });
 
-function blockedBy(before: UpdateState['blocked'], outcome: Extract<Outcome, { is: 'blocked' | 'cancelled' }>, nowMs: number) {
+function blockedBy(
+  before: UpdateState['blocked'],
+  outcome: Extract<Outcome, { is: 'blocked' | 'cancelled' }>,
+  nowMs: number,
+) {
   const count = (before?.count ?? 0) + 1;
   const detail = toDetail(outcome.reason, 2_048);
   if (outcome.is === 'cancelled')

@@ -94,7 +94,10 @@ export function setPolicy(command: CommandOf<'updates.set'>, view: CatalogView, 
   if (refused !== undefined) return refused;
   const stackCreatedAt = readStack(view, stack)?.createdAt ?? '';
   // An empty choice is stored too, so that it wins over an earlier one from the other side of a partition.
-  return accept({}, { key: policyRecords.key(stack), value: { stackCreatedAt, updatedAt: timestamp(context), chosen } });
+  return accept(
+    {},
+    { key: policyRecords.key(stack), value: { stackCreatedAt, updatedAt: timestamp(context), chosen } },
+  );
 }
 
 /** Starts the operation of an update. A stack has one at a time. */

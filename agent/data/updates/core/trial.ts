@@ -1,5 +1,6 @@
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
@@ -59,7 +60,7 @@ function isFitForTrial(view: CatalogView, backup: BackupRecord, allowMissing: bo
 }
 
 /** Chooses the data of a trial: the latest backup, or a new copy if that backup is old, partial or of other versions. */
-export function trialDataOf(view: CatalogView, stack: string, allowMissing: boolean, nowMs: number) {
+export function trialDataOf(view: CatalogView, stack: string, allowMissing: boolean, nowMs: number): Pick<RestoreRequest, 'at' | 'backup' | 'place'> {
   const backup = backupsOf(view, stack, updateActorOf(view, stack)).find(
     ({ cause, only }) => !only && !['restore', 'fork', 'upload'].includes(cause),
   );
@@ -105,7 +106,11 @@ export function faultOf(
 }
 
 /** Checks whether something other than its images can have failed a trial: a lost host, or a job that did not get to run. */
-export function isDisturbed(view: CatalogView, copy: string, containersOf: (app: string) => readonly PlacedContainer[]) {
+export function isDisturbed(
+  view: CatalogView,
+  copy: string,
+  containersOf: (app: string) => readonly PlacedContainer[],
+) {
   return view.list(appRecords.prefix(copy)).some(({ value: app }) => {
     const { outcome, startedAt, isDisplaced } = runsOf(view, app).at(-1)?.attempts.at(-1) ?? {};
     const isJobLost = outcome === 'unknown' || isDisplaced || (outcome === 'failed' && startedAt === undefined);

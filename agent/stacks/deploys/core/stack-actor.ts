@@ -26,7 +26,8 @@ export function operationActor(view: CatalogView, { stack, actor: id, actorRole 
   if (actorRole === 'admin') return actingFor(view, stack, { id, role: 'admin' });
   const team = ownerOf(view, 'stack', stack);
   if (team !== undefined && id === teamPushActor(team).id) return teamPushActor(team);
-  if (team !== undefined && (id === DRILL_ACTOR_ID || id === UPDATE_ACTOR_ID)) return { id, role: 'member', teams: [{ team, role: 'developer' }] };
+  if (team !== undefined && (id === DRILL_ACTOR_ID || id === UPDATE_ACTOR_ID))
+    return { id, role: 'member', teams: [{ team, role: 'developer' }] };
   const user = findUser(view, id);
   const current = user
     ? userActor(view, user)

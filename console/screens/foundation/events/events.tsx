@@ -34,6 +34,7 @@ const kinds = [
   'volume.*',
   'backup.*',
   'drill.*',
+  'update.*',
   'image*',
   'repository.*',
   'namespace.*',

@@ -12,6 +12,7 @@ const tabs = [
   'metrics',
   'previews',
   'data',
+  'updates',
   'settings',
 ] as const;
 export type StackTab = (typeof tabs)[number];
@@ -39,6 +40,7 @@ export function tabsOf(stack: Stack): StackTab[] {
   const isShown: Partial<Record<StackTab, boolean>> = {
     source: isDeployedFromSource(stack),
     previews: stack.git !== undefined && !stack.preview,
+    updates: !stack.fork && !stack.preview && !stack.bin,
   };
   return tabs.filter((id) => isShown[id] ?? true);
 }

@@ -15,6 +15,7 @@ import { Tabs } from '../../../ui/tabs.tsx';
 import { Timeline } from '../../data/backups/timeline.tsx';
 import { DatabasesPanel } from '../../data/databases/databases-panel.tsx';
 import { LinkedVariables } from '../../data/databases/links-panel.tsx';
+import { UpdatesTab } from '../../data/updates/updates-tab.tsx';
 import { OperationsPanel } from '../../foundation/operations/operation-table.tsx';
 import { LazyStackMetrics } from '../../inspection/metrics/lazy-metrics.tsx';
 import { useVolumes } from '../../storage/volumes/use-volumes.ts';
@@ -105,6 +106,7 @@ function WholeStack({ stack, tab }: { readonly stack: Stack; readonly tab: Stack
       {tab === 'metrics' && <LazyStackMetrics stack={stack} />}
       {tab === 'previews' && <PreviewsTab stack={name} />}
       {tab === 'data' && <DataTab stack={stack} />}
+      {tab === 'updates' && <UpdatesTab stack={name} />}
       {tab === 'settings' && <SettingsTab stack={stack} />}
     </>
   );

@@ -27,6 +27,7 @@ export const steps: Record<keyof typeof english, string> = {
   'steps.start-trial': '启动堆栈的临时副本',
   'steps.try-current-images': '用当前镜像检查副本',
   'steps.try-new-images': '在副本中部署新镜像并检查',
+  'steps.end-trial': '移除副本',
   'steps.back-up-data': '备份堆栈',
   'steps.deploy-images': '部署新镜像',
   'steps.measure-downtime': '等待端口开放并计算停机时间',

@@ -32,10 +32,13 @@ export const BackupOrigin = Type.Object({
 });
 export type BackupOrigin = Type.Static<typeof BackupOrigin>;
 
-export const BackupCause = Type.Enum(['manual', 'schedule', 'release-command', 'update', 'restore', 'fork', 'upload', 'base'], {
-  description:
-    'Why it was taken. `restore` has the data that a restore has replaced. `base` starts the log archive of a database.',
-});
+export const BackupCause = Type.Enum(
+  ['manual', 'schedule', 'release-command', 'update', 'restore', 'fork', 'upload', 'base'],
+  {
+    description:
+      'Why it was taken. `restore` has the data that a restore has replaced. `base` starts the log archive of a database.',
+  },
+);
 export type BackupCause = Type.Static<typeof BackupCause>;
 
 /** Why the later backups of a volume may lack the data of an earlier one. */

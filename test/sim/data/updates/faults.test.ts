@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { DRILLS_STEWARD_KEY } from '../../../../agent/data/backups/drills/records.ts';
 import { atEveryStep } from '../../framework/every-step.ts';
 import { passDays } from '../../framework/passing-time.ts';
-import { IMAGE, type Shop, withShop } from './shop-scenario.ts';
+import { IMAGE, type Shop, TAG_CACHE_MS, withShop } from './shop-scenario.ts';
 import { finishUpdates, passDaysWithUpdates } from './update-scenario.ts';
 
 const STATELESS = { web: `image: "${IMAGE}"` };
@@ -27,15 +27,18 @@ atEveryStep('update', {
       await prepareSteward(shop);
       let count = 1;
       await play(shop.mesh, async () => {
-        const before = { deploy: shop.platform().stacks.get('shop')?.value.deploy?.number ?? 0, running: shop.hub.running('shop/web') };
+        const before = {
+          deploy: shop.platform().stacks.get('shop')?.item.deploy?.number ?? 0,
+          running: shop.hub.running('shop/web'),
+        };
         const name = `v${++count}`;
         shop.publish(name);
-        await shop.mesh.advance(5_000);
+        await shop.mesh.advance(TAG_CACHE_MS);
         return {
           start: () => shop.start(),
           async check({ state }) {
             await shop.mesh.until('the trial to go', () => shop.leftovers().length === 0, 120_000);
-            const deploys = (shop.platform().stacks.get('shop')?.value.deploy?.number ?? 0) - before.deploy;
+            const deploys = (shop.platform().stacks.get('shop')?.item.deploy?.number ?? 0) - before.deploy;
             expect([state, shop.hub.running('shop/web'), deploys]).toEqual(
               state === 'succeeded' ? [state, [name], 1] : ['cancelled', before.running, 0],
             );
@@ -58,7 +61,10 @@ it('has one trial and one deploy when its steward is cut off', () =>
     expect(await shop.ended(id)).toBeUndefined();
     mesh.heal();
     await mesh.advance(30_000);
-    const updates = shop.platform().operations({ stack: 'shop' }).filter(({ kind }) => kind === 'update');
+    const updates = shop
+      .platform()
+      .operations({ stack: 'shop' })
+      .filter(({ kind }) => kind === 'update');
     expect([updates.length, updatesOf(shop), hub.running('shop/web'), shop.leftovers()]).toEqual([1, 1, ['v2'], []]);
   }));
 
@@ -82,13 +88,17 @@ it('blames no digest when the host of its trial is lost', () =>
     const id = await scheduled(shop);
     await shop.reaches(id, 'try-new-images');
     await mesh.advance(6_000);
-    const lost = mesh.hosts.find(({ engine }) => engine.containers.some(({ name }) => name.includes('-trial-')))?.number ?? 0;
+    const lost =
+      mesh.hosts.find(({ engine }) => engine.containers.some(({ name }) => name.includes('-trial-')))?.number ?? 0;
     shop.via = (lost % 3) + 1;
     mesh.kill(lost);
     await mesh.advance(45_000);
     await mesh.restart(lost);
     expect(await shop.ended(id)).toBeDefined();
-    expect([shop.states(), shop.problemKinds().filter((kind) => kind.startsWith('update.'))]).toEqual([{ web: 'waiting' }, []]);
+    expect([shop.states(), shop.problemKinds().filter((kind) => kind.startsWith('update.'))]).toEqual([
+      { web: 'waiting' },
+      [],
+    ]);
     await passDaysWithUpdates(mesh, 0.1, 1, 5_000);
     expect([hub.running('shop/web'), shop.leftovers()]).toEqual([['v2'], []]);
   }));
@@ -98,7 +108,7 @@ it('leaves one problem, and does not try again, if an image fails only in produc
     const { mesh, hub } = shop;
     shop.publish('v2');
     const id = await scheduled(shop);
-    await shop.reaches(id, 'remove-copy');
+    await shop.reaches(id, 'end-trial');
     shop.publish('v2', 'crashes');
     expect(await shop.ended(id)).toMatch(/panic/);
     await passDaysWithUpdates(mesh, 2, 1, 5_000);

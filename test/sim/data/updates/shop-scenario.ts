@@ -7,6 +7,8 @@ import { filesOf } from '../forks/fork-scenario.ts';
 import { CHECK, type Flaw, Publisher } from './update-scenario.ts';
 
 export const IMAGE = 'acme/shop:1';
+/** The mesh asks a registry for a tag at most once in this time. */
+export const TAG_CACHE_MS = 5_000;
 export const WEB = `image: "${IMAGE}", volumes: ["one:/data"]`;
 export const CHECKED = `x-shoal: { updateCheck: ${JSON.stringify(CHECK)} }`;
 
@@ -30,18 +32,43 @@ function shopOn(mesh: MemoryMesh) {
       await mesh.advance(2_000);
       return problem?.detail;
     },
-    update: async (request?: UpdateRequest) => shop.ended(await shop.start(request)),
-    problems: () => shop.platform().problems.find().filter(({ stack }) => stack === 'shop'),
+    async update(request?: UpdateRequest): Promise<string | undefined> {
+      await mesh.advance(TAG_CACHE_MS);
+      return shop.ended(await shop.start(request));
+    },
+    problems: () =>
+      shop
+        .platform()
+        .problems.find()
+        .filter(({ stack }) => stack === 'shop'),
     problemKinds: () => shop.problems().map(({ kind }) => kind),
-    causes: () => shop.platform().stacks.get('shop')?.value.deploys?.map(({ cause }) => cause).reverse(),
+    causes: () =>
+      shop
+        .platform()
+        .stacks.get('shop')
+        ?.item.deploys?.map(({ cause }) => cause)
+        .reverse(),
     /** Lists the records, containers and Docker volumes of trials. */
     leftovers: () =>
       [
-        ...['stacks/', 'apps/', 'volumes/', 'routes/'].flatMap((prefix) => mesh.host(shop.via).services.catalog.keys(prefix as never)),
-        ...mesh.running.flatMap(({ engine }) => [...engine.volumes.keys(), ...engine.containers.map(({ name }) => name)]),
+        ...['stacks/', 'apps/', 'volumes/', 'routes/'].flatMap((prefix) =>
+          mesh.host(shop.via).services.catalog.keys(prefix as never),
+        ),
+        ...mesh.running.flatMap(({ engine }) => [
+          ...engine.volumes.keys(),
+          ...engine.containers.map(({ name }) => name),
+        ]),
       ].filter((key) => key.includes('-trial-')),
     reaches: (id: string, step: string) =>
-      mesh.until(step, () => shop.platform().operation(id)?.steps.some(({ name, since }) => name === step && since) === true, 300_000),
+      mesh.until(
+        step,
+        () =>
+          shop
+            .platform()
+            .operation(id)
+            ?.steps.some(({ name, since }) => name === step && since) === true,
+        300_000,
+      ),
   };
   return shop;
 }
@@ -55,7 +82,10 @@ interface ShopOptions extends Partial<MemoryMeshOptions> {
 }
 
 /** Runs a scenario with the stack `shop`, whose app `web` runs the version `v1`. Its trials are short. */
-export const withShop = ({ services = { web: WEB }, team, ...options }: ShopOptions, play: (shop: Shop) => Promise<void>) =>
+export const withShop = (
+  { services = { web: WEB }, team, ...options }: ShopOptions,
+  play: (shop: Shop) => Promise<void>,
+) =>
   onMesh({ hosts: 1, latencyMs: 2, memoryBytes: 2 ** 33, ...options }, async (mesh) => {
     const shop = shopOn(mesh);
     await mesh.run(1, { kind: 'stack.put', stack: 'shop' });
@@ -67,5 +97,6 @@ export const withShop = ({ services = { web: WEB }, team, ...options }: ShopOpti
     await shop.stack.up(services);
     if (services.web?.includes('one:')) filesOf(mesh, 'shop/web').set('orders', '3');
     await shop.set({ healthyForMs: 5_000 });
+    await mesh.advance(TAG_CACHE_MS);
     await play(shop);
   });

@@ -49,7 +49,9 @@ export class Publisher {
 
   /** Lists the versions that an app such as `shop/web` has ever had a container of, in order. A trial has other apps. */
   everRan(app: string): string[] {
-    return [...new Set(this.#created.filter((each) => each.startsWith(`${app} `)).map((each) => each.slice(app.length + 1)))];
+    return [
+      ...new Set(this.#created.filter((each) => each.startsWith(`${app} `)).map((each) => each.slice(app.length + 1))),
+    ];
   }
 
   /** Lists the versions that the containers of an app run now. */
@@ -105,7 +107,9 @@ const updatesIn = (mesh: MemoryMesh) => {
 export async function finishUpdates(mesh: MemoryMesh): Promise<void> {
   const soonMs = () => mesh.clock.nowMs() + 90_000;
   const isIdle = () =>
-    updatesIn(mesh).every(({ operationId, nextUpdateAt }) => !operationId && !(Date.parse(nextUpdateAt ?? '') < soonMs()));
+    updatesIn(mesh).every(
+      ({ operationId, nextUpdateAt }) => !operationId && !(Date.parse(nextUpdateAt ?? '') < soonMs()),
+    );
   for (let seconds = 0; !isIdle(); seconds++) {
     if (seconds === 1_800) throw new Error(`the updates did not end: ${JSON.stringify(updatesIn(mesh))}`);
     await mesh.advance(1_000);
@@ -120,7 +124,9 @@ export async function passDaysWithUpdates(mesh: MemoryMesh, days: number, stepDa
   const endMs = mesh.clock.nowMs() + days * DAY_MS;
   await finishUpdates(mesh);
   while (endMs - mesh.clock.nowMs() > settleMs) {
-    const dueMs = updatesIn(mesh).flatMap(({ nextUpdateAt }) => (nextUpdateAt ? Date.parse(nextUpdateAt) + settleMs : []));
+    const dueMs = updatesIn(mesh).flatMap(({ nextUpdateAt }) =>
+      nextUpdateAt ? Date.parse(nextUpdateAt) + settleMs : [],
+    );
     const stepMs = Math.min(stepDays * DAY_MS, ...[endMs, ...dueMs].map((atMs) => atMs - mesh.clock.nowMs()));
     await passDays(mesh, stepMs / DAY_MS, stepDays, settleMs);
     await finishUpdates(mesh);

@@ -8,7 +8,7 @@ import { DAY_MS, passDays } from '../../framework/passing-time.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
 import { Databases } from '../databases/scenario.ts';
 import { filesOf } from '../forks/fork-scenario.ts';
-import { CHECKED, IMAGE, type Shop, WEB, withShop } from './shop-scenario.ts';
+import { CHECKED, IMAGE, type Shop, TAG_CACHE_MS, WEB, withShop } from './shop-scenario.ts';
 import { CHECK, DOCKER_HUB_URL, type Flaw, finishUpdates, passDaysWithUpdates } from './update-scenario.ts';
 
 const evidenceOf = (shop: Shop) => shop.problems().map(({ evidence }) => evidence && formatMessage(evidence));
@@ -17,7 +17,8 @@ it('deploys each good version, keeps each bad one out, and sends one message for
   withShop({ services: { web: `${WEB}, pull_policy: daily, ${CHECKED}` }, team: 'red' }, async (shop) => {
     const { mesh, hub } = shop;
     const messages: string[] = [];
-    mesh.postWebhook = async (_url, body) => void messages.push(...JSON.parse(body).incidents.map(({ kind }: { kind: string }) => kind));
+    mesh.postWebhook = async (_url, body) =>
+      void messages.push(...JSON.parse(body).incidents.map(({ kind }: { kind: string }) => kind));
     await mesh.run(1, webhookChannel(shop.platform(), 'https://hooks.test/'));
     const versions: [string, Flaw?, RegExp?][] = [
       ['v2'],
@@ -35,7 +36,7 @@ it('deploys each good version, keeps each bad one out, and sends one message for
     }
     expect([hub.everRan('shop/web'), hub.running('shop/web')]).toEqual([['v1', 'v2', 'v7'], ['v7']]);
     expect([shop.causes(), filesOf(mesh, 'shop/web').get('orders')]).toEqual([['user', 'update', 'update'], '3']);
-    const backups = shop.platform().backups.list({ stack: 'shop' }, context.actor);
+    const backups = shop.platform().backups.list({ stack: 'shop' }, { actor: context.actor, mayRead: () => true });
     expect(backups.filter(({ cause }) => cause === 'update')).toHaveLength(2);
     expect([messages, shop.leftovers()]).toEqual([Array(4).fill('update.failed'), []]);
   }));
@@ -67,7 +68,7 @@ it('waits for the minimum age of the digest that the tag names now, and for the 
     const { firstSeenAt = '', why } = shop.status().images[0] ?? {};
     expect([why?.detail, hub.everRan('shop/web')]).toEqual([expect.stringContaining('minimum age'), ['v1']]);
     await passDaysWithUpdates(mesh, 11, 3, 5_000);
-    const deployedAt = new Date(shop.platform().stacks.get('shop')?.value.deploy?.createdAt ?? '');
+    const deployedAt = new Date(shop.platform().stacks.get('shop')?.item.deploy?.createdAt ?? '');
     expect([hub.everRan('shop/web'), deployedAt.getUTCDay(), deployedAt.getUTCHours()]).toEqual([['v1', 'v2'], 6, 17]);
     expect(deployedAt.getTime() - Date.parse(firstSeenAt)).toBeGreaterThan(3 * DAY_MS);
   }));
@@ -81,8 +82,16 @@ it('deploys in the next window, without another trial, if a trial has outlasted 
     await passDaysWithUpdates(mesh, 1, 1, 5_000);
     expect([hub.running('shop/web'), shop.problems()]).toEqual([['v1'], []]);
     await passDaysWithUpdates(mesh, 1, 1, 5_000);
-    const updates = shop.platform().operations({ stack: 'shop' }).filter(({ kind }) => kind === 'update');
-    const trials = updates.filter(({ id }) => shop.platform().operation(id)?.steps.some(({ name, state }) => name === 'start-trial' && state === 'done'));
+    const updates = shop
+      .platform()
+      .operations({ stack: 'shop' })
+      .filter(({ kind }) => kind === 'update');
+    const trials = updates.filter(({ id }) =>
+      shop
+        .platform()
+        .operation(id)
+        ?.steps.some(({ name, state }) => name === 'start-trial' && state === 'done'),
+    );
     expect([hub.running('shop/web'), updates.length, trials.length]).toEqual([['v2'], 2, 1]);
   }));
 
@@ -127,14 +136,28 @@ it('changes only digests, runs release commands, and is not undone by the next d
     const id = await shop.start();
     await shop.reaches(id, 'try-new-images');
     const copy = shop.leftovers()[0]?.split('/')[1] ?? '';
-    expect(stacks.get(copy)?.value.fork).toMatchObject({ limits: ['cron', 'network', 'url'] });
+    expect(stacks.get(copy)?.item.fork).toMatchObject({ limits: ['cron', 'network', 'url'] });
     expect(shop.platform().ingress.routes({ stack: copy })).toEqual([]);
     expect(JSON.stringify(stacks.present({ items: stacks.list() }, false))).not.toContain('-trial-');
     expect(await shop.ended(id)).toBeUndefined();
-    expect([hub.everRan(`${copy}/web-release-command`), hub.everRan('shop/web-release-command')]).toEqual([['v2'], ['v1', 'v2']]);
-    const latest = (app: string) => shop.platform().versions('shop', app).find(({ number }) => number === 2);
-    expect([hub.running('shop/worker'), latest('worker')?.spec.env, latest('proxy')?.number]).toEqual([['v2'], { MODE: 'a' }, 2]);
-    expect([stack.overrides(), stack.routes().map(({ host }) => host)]).toEqual([['replicas'], expect.arrayContaining(['shop.test'])]);
+    expect([hub.everRan(`${copy}/web-release-command`), hub.everRan('shop/web-release-command')]).toEqual([
+      ['v2'],
+      ['v1', 'v2'],
+    ]);
+    const latest = (app: string) =>
+      shop
+        .platform()
+        .versions('shop', app)
+        .find(({ number }) => number === 2);
+    expect([hub.running('shop/worker'), latest('worker')?.spec.env, latest('proxy')?.number]).toEqual([
+      ['v2'],
+      { MODE: 'a' },
+      2,
+    ]);
+    expect([stack.overrides(), stack.routes().map(({ host }) => host)]).toEqual([
+      ['replicas'],
+      expect.arrayContaining(['shop.test']),
+    ]);
 
     shop.publish('v3', 'crashes');
     await mesh.run(1, await stacks.settingsCommand('shop', { set: { MODE: 'a' } }));
@@ -148,13 +171,23 @@ it('leaves alone a pinned digest, a database that could change its major version
     const { mesh, hub, stack } = shop;
     const pin = shop.publish('v1');
     for (const image of ['postgres:latest', 'postgres:17']) hub.publish(image, '17.1');
-    const services = { web: WEB, pinned: `image: "${IMAGE}@${pin}"`, loose: 'image: "postgres:latest"', db: 'image: "postgres:17"' };
+    const services = {
+      web: WEB,
+      pinned: `image: "${IMAGE}@${pin}"`,
+      loose: 'image: "postgres:latest"',
+      db: 'image: "postgres:17"',
+    };
     await stack.up(services);
     hub.publish('postgres:latest', '18.0');
     hub.publish('postgres:17', '17.2');
     shop.publish('v2');
     expect(await shop.update({ action: 'force' })).toBeUndefined();
-    expect(Object.keys(services).map((app) => hub.everRan(`shop/${app}`))).toEqual([['v1', 'v2'], ['v1'], ['17.1'], ['17.1', '17.2']]);
+    expect(Object.keys(services).map((app) => hub.everRan(`shop/${app}`))).toEqual([
+      ['v1', 'v2'],
+      ['v1'],
+      ['17.1'],
+      ['17.1', '17.2'],
+    ]);
     expect(shop.states()).toEqual({ web: 'current', pinned: 'pinned', loose: 'held', db: 'current' });
 
     await deployed(mesh, 1, { kind: 'app.rollback', stack: 'shop', app: 'web', cluster: 'default' });
@@ -170,7 +203,9 @@ it('updates a managed database and an app that have no Compose file', () =>
   withShop({}, async ({ mesh, hub, platform }) => {
     new Databases(mesh);
     hub.publish('postgres:17', '17.1');
-    const created = await mesh.settle(platform().databases.create('team', { name: 'db', engine: 'postgres', version: '17' }, context));
+    const created = await mesh.settle(
+      platform().databases.create('team', { name: 'db', engine: 'postgres', version: '17' }, context),
+    );
     await mesh.finished(1, created.operationId ?? '');
     const found = await mesh.settle(platform().images.resolve(IMAGE, context));
     const image = { spec: { image: IMAGE }, resolvedImage: `${found?.repository}@${found?.digest}` };
@@ -178,10 +213,15 @@ it('updates a managed database and an app that have no Compose file', () =>
     filesOf(mesh, 'team/db').set('rows', 'a');
     hub.publish('postgres:17', '17.2');
     hub.publish(IMAGE, 'v2');
+    await mesh.advance(TAG_CACHE_MS);
     await mesh.run(1, { kind: 'updates.set', stack: 'team', isEnabled: true, minAgeMs: 0, healthyForMs: 5_000 });
     await mesh.advance(8_000);
     await finishUpdates(mesh);
-    expect([hub.running('team/db'), hub.running('team/api'), filesOf(mesh, 'team/db').get('rows')]).toEqual([['17.2'], ['v2'], 'a']);
+    expect([hub.running('team/db'), hub.running('team/api'), filesOf(mesh, 'team/db').get('rows')]).toEqual([
+      ['17.2'],
+      ['v2'],
+      'a',
+    ]);
   }));
 
 it('finds the bad one among several new images', () =>
@@ -189,13 +229,16 @@ it('finds the bad one among several new images', () =>
     const { mesh, hub } = shop;
     hub.publish('acme/cache:1', 'c1');
     await shop.stack.up({ web: WEB, cache: 'image: "acme/cache:1"' });
+    await mesh.advance(TAG_CACHE_MS);
     hub.publish('acme/cache:1', 'c2', 'crashes');
     shop.publish('v2');
     await shop.set({ isEnabled: true, minAgeMs: 0 });
     await mesh.advance(8_000);
     await finishUpdates(mesh);
     expect([hub.running('shop/web'), hub.everRan('shop/cache')]).toEqual([['v2'], ['c1']]);
-    expect(shop.problems().map(({ message }) => formatMessage(message))).toEqual([expect.stringContaining('acme/cache:1')]);
+    expect(shop.problems().map(({ message }) => formatMessage(message))).toEqual([
+      expect.stringContaining('acme/cache:1'),
+    ]);
   }));
 
 it('says why a trial cannot run, blames no digest for it, and tries again', () =>
@@ -203,7 +246,11 @@ it('says why a trial cannot run, blames no digest for it, and tries again', () =
     const { mesh, hub } = shop;
     const isBlocked = async (reason: RegExp) => {
       await passDaysWithUpdates(mesh, 0.2, 1, 5_000);
-      expect([shop.problemKinds(), evidenceOf(shop), shop.states()]).toEqual([['update.blocked'], [expect.stringMatching(reason)], { web: 'waiting' }]);
+      expect([shop.problemKinds(), evidenceOf(shop), shop.states()]).toEqual([
+        ['update.blocked'],
+        [expect.stringMatching(reason)],
+        { web: 'waiting' },
+      ]);
     };
     await mesh.run(1, { kind: 'quota.set', team: 'red', containers: 1 });
     shop.publish('v2', 'cannot-be-pulled');
@@ -228,7 +275,10 @@ it("looks up a private image with its team's login, and reports a login that no 
     await shop.set({ isEnabled: true, minAgeMs: 0 });
     mesh.upstream.requireLogin(DOCKER_HUB_URL, { username: 'red', password: 'secret' });
     await passDays(mesh, 0.15, 0.05, 8_000);
-    expect([shop.problemKinds(), evidenceOf(shop)]).toEqual([['update.blocked'], [expect.stringContaining('cannot be looked up')]]);
+    expect([shop.problemKinds(), evidenceOf(shop)]).toEqual([
+      ['update.blocked'],
+      [expect.stringContaining('cannot be looked up')],
+    ]);
     await shop.set({ isEnabled: false });
     expect(shop.problems()).toEqual([]);
   }));
