@@ -1,8 +1,10 @@
+import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { ImageUpdate, StackUpdates } from '../../../protocol/schemas/data/update.ts';
 import { isJob } from '../../../protocol/workloads/run-state.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { lockHolderOf } from '../../foundation/operations/core/locks.ts';
+import type { ChangeSet } from '../../stacks/deploys/core/change-set.ts';
 import type { StacksDeps } from '../../stacks/deploys/deps.ts';
 import { latestChanges } from '../../stacks/deploys/stored-changes.ts';
 import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
@@ -17,17 +19,29 @@ const NO_SOURCE: SourceFacts = { declared: {}, promoted: [], pulled: [] };
 /** Reading a deploy means decrypting it. An entry goes with the record that names that deploy. */
 const cache = new WeakMap<object, SourceFacts>();
 
-/** Reads what the deploy that a stack runs says about its images. @throws ShoalError not-ready */
+/** One stack whose deploy cannot be read must not break the lists of all. No update can be planned from it either. */
+function readableChangesOf(deps: StacksDeps, stack: string): ChangeSet | undefined {
+  try {
+    return latestChanges(deps, stack);
+  } catch (error) {
+    if (error instanceof ShoalError) return undefined;
+    throw error;
+  }
+}
+
+/** Reads what the deploy that a stack runs says about its images. */
 export function sourceFactsOf(deps: StacksDeps, stack: string): SourceFacts {
   const deployState = deployStateOf(deps.records, stack);
   if (deployState === undefined) return NO_SOURCE;
   const known = cache.get(deployState);
   if (known !== undefined) return known;
-  const { document, source } = latestChanges(deps, stack) ?? {};
+  const changes = readableChangesOf(deps, stack);
+  if (changes === undefined) return NO_SOURCE;
+  const { document, source } = changes;
   const facts = {
-    declared: document?.updates ?? {},
+    declared: document.updates ?? {},
     promoted: source?.promoted?.images ?? [],
-    pulled: document?.apps.flatMap(({ name, pull }) => (pull ? name : [])) ?? [],
+    pulled: document.apps.flatMap(({ name, pull }) => (pull ? name : [])),
   };
   cache.set(deployState, facts);
   return facts;

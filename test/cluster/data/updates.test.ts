@@ -26,7 +26,10 @@ interface Application {
 
 const GITEA_USER = 'curl -fsS localhost:3000/api/v1/users/ann';
 const WORDPRESS_MIGRATION = `$$db = new mysqli("db", "wordpress", "example", "wordpress");
-  if ($$db->query("SHOW TABLES")->num_rows) $$db->query("ALTER TABLE wp_posts ADD UNIQUE (post_author)");`.replaceAll('$$', '$');
+  if ($$db->query("SHOW TABLES")->num_rows) $$db->query("ALTER TABLE wp_posts ADD UNIQUE (post_author)");`.replaceAll(
+  '$$',
+  '$',
+);
 
 const applications: readonly Application[] = [
   {
@@ -110,7 +113,9 @@ describe('three real applications that follow their upstream images', { tags: 'l
   /** Moves an application's tag to a new image: the first one, with a script before its entry point. Returns its digest. */
   async function publish({ repository, tag }: Application, script: string): Promise<string> {
     const read = async (path: string) =>
-      JSON.parse(await text(await upstream.client.send('GET', `/v2/${repository}/${path}`, { headers: { accept: IMAGE_TYPE } })));
+      JSON.parse(
+        await text(await upstream.client.send('GET', `/v2/${repository}/${path}`, { headers: { accept: IMAGE_TYPE } })),
+      );
     const first = await read(`manifests/${tag}-first`);
     const settings = await read(`blobs/${first.config.digest}`);
     settings.config.Entrypoint = ['/bin/sh', '-ec', `${script}\nexec "$@"`, 'sh', ...settings.config.Entrypoint];
@@ -127,10 +132,14 @@ describe('three real applications that follow their upstream images', { tags: 'l
     const status = async () => (await list<StackUpdates>(`/v1/updates?stack=${application.stack}`))[0];
     const imageIn = (found?: StackUpdates) => found?.images.find(({ app }) => app === 'app');
     // The mesh caches a tag for some seconds.
-    await waitFor('the new digest', async () => {
-      await run(`shoal stack updates ls ${application.stack} --refresh`);
-      return imageIn(await status())?.newDigest === digest;
-    }, 60_000);
+    await waitFor(
+      'the new digest',
+      async () => {
+        await run(`shoal stack updates ls ${application.stack} --refresh`);
+        return imageIn(await status())?.newDigest === digest;
+      },
+      60_000,
+    );
     const hasEnded = async () => {
       const found = await status();
       const { state, why } = imageIn(found) ?? {};
@@ -166,7 +175,10 @@ describe('three real applications that follow their upstream images', { tags: 'l
     it.each(['crashing', 'dataBreaking'] as const)('keeps the %s version out of production', async (kind) => {
       const [script, reason] = application[kind];
       const before = await containersOf(application);
-      expect(await release(application, script)).toMatchObject({ state: 'skipped', why: { detail: expect.stringMatching(reason) } });
+      expect(await release(application, script)).toMatchObject({
+        state: 'skipped',
+        why: { detail: expect.stringMatching(reason) },
+      });
       expect(await containersOf(application)).toEqual(before);
       expect(await inside(application, application.read)).toContain('ann');
       const own = async () => (await problems()).filter((each) => each.stack === stack).map((each) => each.kind);

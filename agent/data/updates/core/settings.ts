@@ -58,7 +58,10 @@ export function isFollowed(
 }
 
 /** Returns the first time from `fromMs` on at which the window is open. */
-export function windowOpensMs({ window, timeZone }: UpdateSettings, fromMs: number): number {
+export function windowOpensMs(
+  { window, timeZone }: Pick<UpdateSettings, 'window' | 'timeZone'>,
+  fromMs: number,
+): number {
   if (window === ALWAYS) return fromMs;
   const parsed = parseUpdateWindow(window);
   // Only a stack that was deployed as a document can have an invalid one.

@@ -60,7 +60,12 @@ function isFitForTrial(view: CatalogView, backup: BackupRecord, allowMissing: bo
 }
 
 /** Chooses the data of a trial: the latest backup, or a new copy if that backup is old, partial or of other versions. */
-export function trialDataOf(view: CatalogView, stack: string, allowMissing: boolean, nowMs: number): Pick<RestoreRequest, 'at' | 'backup' | 'place'> {
+export function trialDataOf(
+  view: CatalogView,
+  stack: string,
+  allowMissing: boolean,
+  nowMs: number,
+): Pick<RestoreRequest, 'at' | 'backup' | 'place'> {
   const backup = backupsOf(view, stack, updateActorOf(view, stack)).find(
     ({ cause, only }) => !only && !['restore', 'fork', 'upload'].includes(cause),
   );

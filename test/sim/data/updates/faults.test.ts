@@ -103,17 +103,21 @@ it('blames no digest when the host of its trial is lost', () =>
     expect([hub.running('shop/web'), shop.leftovers()]).toEqual([['v2'], []]);
   }));
 
-it('leaves one problem, and does not try again, if an image fails only in production', () =>
-  withShop({ services: STATELESS }, async (shop) => {
-    const { mesh, hub } = shop;
-    shop.publish('v2');
-    const id = await scheduled(shop);
-    await shop.reaches(id, 'end-trial');
-    shop.publish('v2', 'crashes');
-    expect(await shop.ended(id)).toMatch(/panic/);
-    await passDaysWithUpdates(mesh, 2, 1, 5_000);
-    expect([hub.running('shop/web'), shop.problemKinds(), updatesOf(shop)]).toEqual([['v1'], ['deploy.failed'], 1]);
-    shop.publish('v3');
-    await passDaysWithUpdates(mesh, 2, 1, 5_000);
-    expect([hub.running('shop/web'), shop.problemKinds()]).toEqual([['v3'], []]);
-  }));
+it.each(['crashes', 'crashes-later'] as const)(
+  'has one problem, and does not try again, if an image %s only in production',
+  (flaw) =>
+    withShop({ services: STATELESS, team: 'red' }, async (shop) => {
+      const { mesh, hub } = shop;
+      shop.publish('v2');
+      const id = await scheduled(shop);
+      await shop.reaches(id, 'end-trial');
+      shop.publish('v2', flaw);
+      await shop.ended(id);
+      await mesh.advance(20_000);
+      await passDaysWithUpdates(mesh, 2, 1, 5_000);
+      expect([hub.running('shop/web'), shop.problemKinds(), updatesOf(shop)]).toEqual([['v1'], ['deploy.failed'], 1]);
+      shop.publish('v3');
+      await passDaysWithUpdates(mesh, 2, 1, 5_000);
+      expect([hub.running('shop/web'), shop.problemKinds()]).toEqual([['v3'], []]);
+    }),
+);

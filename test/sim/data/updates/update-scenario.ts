@@ -103,17 +103,22 @@ const updatesIn = (mesh: MemoryMesh) => {
   return updates.stacks().flatMap((stack) => updates.of(stack) ?? []);
 };
 
-/** Runs the agents until no update is running or due. */
+/** Channels get only failures of the last hour, so a message must be on its way before the next day passes. */
+const MESSAGE_MS = 15_000;
+
+/** Runs the agents until no update is running or due, and until a problem of the last one has been sent. */
 export async function finishUpdates(mesh: MemoryMesh): Promise<void> {
   const soonMs = () => mesh.clock.nowMs() + 90_000;
   const isIdle = () =>
     updatesIn(mesh).every(
       ({ operationId, nextUpdateAt }) => !operationId && !(Date.parse(nextUpdateAt ?? '') < soonMs()),
     );
+  if (isIdle()) return;
   for (let seconds = 0; !isIdle(); seconds++) {
     if (seconds === 1_800) throw new Error(`the updates did not end: ${JSON.stringify(updatesIn(mesh))}`);
     await mesh.advance(1_000);
   }
+  await mesh.advance(MESSAGE_MS);
 }
 
 /**

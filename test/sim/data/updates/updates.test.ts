@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { shortDigestOf } from '../../../../protocol/data/update-window.ts';
 import { commandOf } from '../../../../protocol/health/actions.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
-import { webhookChannel } from '../../../framework/put-command.ts';
+import { upstreams } from '../../../../protocol/schemas/images/upstream.ts';
+import { putCommand, webhookChannel } from '../../../framework/put-command.ts';
 import { deployed } from '../../framework/agent-scenario.ts';
 import { DAY_MS, passDays } from '../../framework/passing-time.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
@@ -273,7 +274,8 @@ it("looks up a private image with its team's login, and reports a login that no 
   withShop({ team: 'red' }, async (shop) => {
     const { mesh } = shop;
     await shop.set({ isEnabled: true, minAgeMs: 0 });
-    mesh.upstream.requireLogin(DOCKER_HUB_URL, { username: 'red', password: 'secret' });
+    const login = { username: 'red', password: 'secret' };
+    mesh.upstream.requireLogin(DOCKER_HUB_URL, login);
     await passDays(mesh, 0.15, 0.05, 8_000);
     expect([shop.problemKinds(), evidenceOf(shop)]).toEqual([
       ['update.blocked'],
@@ -281,6 +283,13 @@ it("looks up a private image with its team's login, and reports a login that no 
     ]);
     await shop.set({ isEnabled: false });
     expect(shop.problems()).toEqual([]);
+    shop.publish('v2');
+    const addLogin = (owner: object) =>
+      mesh.run(1, putCommand(shop.platform(), upstreams, { name: 'docker.io', ...owner }, login));
+    await addLogin({});
+    expect(await shop.update()).toMatch(/401/);
+    await addLogin({ team: 'red' });
+    expect([await shop.update(), shop.hub.running('shop/web')]).toEqual([undefined, ['v2']]);
   }));
 
 it('reports a tag that always moves before the minimum age', () =>
