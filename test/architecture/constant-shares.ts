@@ -98,7 +98,7 @@ export const notShared = {
     workers/uplink-calls:WRITES_MAX workers/worker-sessions:UPLINKS_MAX
     logs/history-reader:POSITIONS_MAX quotas/usage-recorder:SPANS_PER_HOST_MAX
     backups/places:DETAILED_MAX backups/stack-copier:RECORD_MAX_BYTES
-    backups/definition:KEPT_BYTES_MAX backups/drill:DRILL_HOURS_MAX
+    backups/definition:KEPT_BYTES_MAX backups/drill:DRILL_HOURS_MAX updates/progress:IMAGES_MAX
     deploys/power-operation:EXITS_MAX
     network/respond:ADDRESSES_MAX network/respond:TCP_RECORDS_MAX
     deploys/foreign-source:NEW_NEEDS_MAX deploys/lost-variables:LOADS_MAX backups/portable-stack:ITEMS_MAX backups/portable-stack:IMAGES_MAX

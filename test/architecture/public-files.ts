@@ -14,8 +14,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/planned-stops problems cron/tick-votes routes/resolve-image
     core/restore-holds`,
   'foundation/audit': 'audit-log core/attempt',
-  'data/backups': `core/operations core/backups core/lost-data drills/drill drills/core/decisions drills/records restore/api
-    restore/temporary-fork schedules/core/schedules schedules/records`,
+  'data/backups': `core/operations core/backups core/lost-data drills/drill drills/core/decisions
+    restore/temporary-fork schedules/core/schedules`,
   'images/blobs': `blob-calls blob-peers blob-references blobs held-tickets private-blobs worker-reads
     blob-store/append-bytes blob-store/blob-store blob-store/digests
     blob-store/disk-store blob-store/read-whole core/eviction core/pieces core/tenant-of-repository pieces/buffer-pool

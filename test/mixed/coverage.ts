@@ -75,7 +75,7 @@ export const generatedRoutes: readonly RouteName[] = [
 const OPERATION_KINDS =
   `deploy upgrade restart rollback scale delete-app undeploy preheat verify collect drain rebalance
   volume-create volume-move volume-reset volume-switch volume-failover stack-deploy stack-rollback stack-remove stack-fork stack-bin stack-undelete stack-adopt
-  push reboot key-rotation database-convert database-import database-upgrade database-remove database-rotate backup backup-prune backup-check restore drill`.split(
+  push reboot key-rotation database-convert database-import database-upgrade database-remove database-rotate backup backup-prune backup-check restore drill update`.split(
     /\s+/,
   );
 const EVENT_KINDS = ['volume.failed-over', 'volume.fenced', 'catalog.conflict', 'version.renumbered'];

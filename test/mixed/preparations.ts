@@ -31,7 +31,7 @@ const CANARY = [step('upgrade-app', { canary: true, tag: 2, 'stops first': false
 
 /** The steps that create what an action needs, by the actions that need it. */
 const byActions: Readonly<Record<string, readonly Preparation[]>> = {
-  'remove-stack rename-stack transfer-stack build-upload add-route apply update-images': STACK,
+  'remove-stack rename-stack transfer-stack build-upload add-route apply': STACK,
   'upgrade-app scale restart-app set-app remove-app undeploy': STACK,
   'stop-container restart-container kill-container remove-container delete-route': STACK,
   'set-variable promote apply-earlier-export': SOURCE,
@@ -89,7 +89,7 @@ const byActions: Readonly<Record<string, readonly Preparation[]>> = {
   'delete-backup list-files upload-backup restore restore-file drill': BACKUP,
   'undo-restore': [step('restore', { 'without a backup': false })],
   'lift-fork-limits': [step('fork', { 'with its URL': false })],
-  'delete-database convert-database upgrade-database import-database rotate-password': DATABASE,
+  'delete-database convert-database upgrade-database update-database import-database rotate-password': DATABASE,
   'restore-to-time restore-table': [
     step('create-database', { stack: 'shop' }, 8_000),
     step('back-up', { stack: 'shop', 'one volume': false }, 12_000),

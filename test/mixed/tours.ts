@@ -12,6 +12,7 @@ const CHOICES: Readonly<Record<string, Choices>> = {
   'revoke-grant': { stop: true },
   adopt: { db: true },
   'upgrade-database': { version: '18' },
+  'update-database': { 'without a trial': false },
   'upgrade-app': { tag: 2 },
   'remove-stack': { purge: false, 'source only': false },
 };

@@ -113,6 +113,8 @@ export interface World extends AsyncDisposable {
   pushImage(host: string, token: string, repository: string, tag: string, variant?: ImageVariant): Promise<boolean>;
   /** Returns the digest that such a push has. Only a simulated world has variants. */
   digestOf?(variant: ImageVariant): string;
+  /** Gives each upstream tag of PostgreSQL a new digest. Only a simulated world has that registry. */
+  publishPostgres?(build: string): void;
   /** Counts the requests with which Shoal has pushed to another registry. Only a simulated world has such registries. */
   pushesTo?(url: string): number;
   gitUrlOf(repository: string): string;

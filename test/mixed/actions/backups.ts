@@ -260,15 +260,13 @@ export const backupActions: Readonly<Record<string, Action>> = {
     const stack = turn.stackName();
     const isEnabled = turn.dice.chance('on', 0.7);
     const minAgeMs = turn.maybe('at once', 0, 0.5);
+    // That app has no upstream image, so only `update-database` deploys one.
+    const body = { reset: true, isEnabled, minAgeMs, apps: ['web'], healthyForMs: 5_000 };
+    const chosen = flags({ on: isEnabled, off: !isEnabled, 'min-age': minAgeMs?.toString() });
     return {
-      command: `stack updates set ${stack} --reset${flags({ on: isEnabled, off: !isEnabled, 'min-age': minAgeMs?.toString() })}`,
-      request: { params: { stack }, body: { reset: true, isEnabled, minAgeMs } },
+      command: `stack updates set ${stack} --reset${chosen} --app web --healthy-for 5s`,
+      request: { params: { stack }, body },
     };
-  }),
-  'update-images': sends('startUpdate', { ...backups, weight: 0.6 }, async (turn) => {
-    const { name: stack } = (await turn.stack()) ?? {};
-    if (stack === undefined) return;
-    return { command: `stack updates run ${stack}`, request: { params: { stack }, body: {} } };
   }),
 
   fork: sends('restoreStack', { ...forks, weight: 2 }, async (turn) => {

@@ -82,6 +82,18 @@ export const databaseActions: Readonly<Record<string, Action>> = {
       stops: [`${stack}/*`],
     };
   }),
+  'update-database': sends('startUpdate', { ...databases, weight: 1 }, async (turn) => {
+    const [database, force] = [await turn.database(), turn.maybe('without a trial', true)];
+    if (database === undefined) return;
+    const { path, stack } = database;
+    turn.run.world.publishPostgres?.(turn.release.name);
+    return {
+      command: `stack updates run ${stack} --app ${DATABASE}${flags({ force })}`,
+      note: 'after upstream has moved the tags of postgres',
+      request: { params: { stack }, body: { apps: [DATABASE], action: force ? 'force' : 'update' } },
+      stops: [path],
+    };
+  }),
   'import-database': sends(
     'importDatabase',
     { ...databases, weight: 2, alsoWrites: ['uploadDatabaseDump'] },

@@ -236,7 +236,7 @@ const dataRows: Rows = {
   setUpdates: ({ params: { stack }, body: { isEnabled, minAgeMs } = {} }) => ({
     sets: { [`${stack} updates enabled`]: isEnabled ?? undefined, [`${stack} updates min-age`]: minAgeMs ?? undefined },
   }),
-  startUpdate: () => ({}),
+  startUpdate: ({ params: { stack } }) => ({ may: ofDatabase(stack) }),
   restoreStack({ params: { stack }, body: { as, isDrill, table, file, isDataOnly, only } = {} }) {
     if (isDrill || table || file) return {};
     // A fork that fails is removed.

@@ -125,8 +125,7 @@ export class SimulatedWorld implements World {
     }
     this.#patroni = new FakePatroni(mesh);
     for (const { engine } of mesh.hosts) reportUnknownCommands(engine, report);
-    for (const tag of ['17', '17.2', '18'])
-      putUpstream(mesh, testImage(`postgres:${tag}`, 100), 'library/postgres', tag, 'https://registry-1.docker.io');
+    this.publishPostgres('');
     mesh.buildSteps = ({ target, secrets }) => {
       assert(secrets.size === 0 || !target.name.includes('-pr-'), 'the build of a preview got a secret');
       return this.sleep(BUILD_MS);
@@ -197,6 +196,17 @@ export class SimulatedWorld implements World {
       return true;
     };
     return (await this.#onAgent(name, push).catch(() => false)) === true;
+  }
+
+  publishPostgres(build: string): void {
+    for (const tag of ['17', '17.2', '18'])
+      putUpstream(
+        this.#mesh,
+        testImage(`postgres:${tag}${build}`, 100),
+        'library/postgres',
+        tag,
+        'https://registry-1.docker.io',
+      );
   }
 
   digestOf(variant: ImageVariant): string {

@@ -13,6 +13,7 @@ const exempt: Record<string, string> = {
   volumecopies: 'The deletion of a volume can be undone. `changeCopies` has its own rules for merges',
   machinepools: 'Users edit a pool and use its name again',
   drills: 'It lists the results of operations that have ended',
+  updatestates: 'It says when the last update has ended, and never ends itself',
   deliveries: 'It is the current state of a channel, and never ends',
   floatingfailures: 'It is deleted when the failure ends, and the same failure may begin again',
   hiddenblobs: 'A blob can be stored again after its deletion',

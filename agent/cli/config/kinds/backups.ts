@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { type BackupSchedule, BackupScheduleChange } from '../../../../protocol/schemas/data/backups/schedule.ts';
+import { UpdatePolicy } from '../../../../protocol/schemas/data/update.ts';
 import { fetchSchedule } from '../../client/backups.ts';
 import { RESET_LOSS, retentionLoss } from '../../view/backups.ts';
 import { defineKind, type Kind, type Live } from '../kind.ts';
@@ -78,5 +79,22 @@ const drills = defineKind({
   remove: ({ names: [stack] }, { api }) => api.call('setBackupSchedule', { body: { stack, drill: null } }),
 });
 
-/** The schedules that users have chosen. A default schedule is neither exported nor pruned. */
-export const backupKinds: readonly Kind[] = [ofMesh, ofStacks, drills];
+/** What users have chosen for the image updates of a stack. What its Compose files say is exported with those. */
+const updates = defineKind({
+  noun: 'image updates of stack',
+  path: 'stacks/*/updates',
+  schema: UpdatePolicy,
+  resets: Object.fromEntries(Object.keys(UpdatePolicy.properties).map((name) => [name, undefined])),
+  needs: 'updates.set',
+  routes: ['setUpdates'],
+  read: (mesh) =>
+    mesh.fromItems(mesh.list('listUpdates'), ({ chosen }, { name }) =>
+      Object.keys(chosen).length === 0 ? undefined : { names: [name], values: chosen },
+    ),
+  put: ({ names: [stack = ''], values }, { api }) =>
+    api.call('setUpdates', { params: { stack }, body: { ...values, reset: true } }),
+  remove: ({ names: [stack = ''] }, { api }) => api.call('setUpdates', { params: { stack }, body: { reset: true } }),
+});
+
+/** The schedules that users have chosen, for backups, drills and updates. A default schedule is neither exported nor pruned. */
+export const backupKinds: readonly Kind[] = [ofMesh, ofStacks, drills, updates];

@@ -8,7 +8,6 @@ import { declaredKinds } from './resources.ts';
 import { sourceKind } from './source.ts';
 import { stackKind, stackParts } from './stacks.ts';
 import { grantKind, teamKinds } from './teams.ts';
-import { updatesKind } from './updates.ts';
 import { volumeKinds } from './volumes.ts';
 
 /** Every kind of entry, in the order in which it is applied. Pruning goes the other way. */
@@ -28,7 +27,6 @@ export const entryKinds: readonly Kind[] = [
   ...volumeKinds.afterApps,
   ...stackParts.afterApps,
   ...backupKinds,
-  updatesKind,
   ...declaredKinds.atTheEnd,
 ];
 

@@ -286,7 +286,8 @@ it("looks up a private image with its team's login, and reports a login that no 
     shop.publish('v2');
     const addLogin = (owner: object) =>
       mesh.run(1, putCommand(shop.platform(), upstreams, { name: 'docker.io', ...owner }, login));
-    await addLogin({});
+    await mesh.addTeam('blue');
+    await addLogin({ team: 'blue' });
     expect(await shop.update()).toMatch(/401/);
     await addLogin({ team: 'red' });
     expect([await shop.update(), shop.hub.running('shop/web')]).toEqual([undefined, ['v2']]);
