@@ -1,6 +1,7 @@
 /** Messages of image updates. */
 export const updates = {
-  'updates.built-image': 'Shoal builds this image itself. To follow its base images in a git stack, use: shoal stack deploy --rebuild-on-base-change',
+  'updates.built-image':
+    'Shoal builds this image itself. To follow its base images in a git stack, use: shoal stack deploy --rebuild-on-base-change',
   'updates.interval-limited': 'Shoal looks up a tag at most once an hour, and at least every 90 days.',
   'updates.unchecked':
     'Without a health check or a check command, the trial of an update proves only that these apps start: {names}. Add a healthcheck, or x-shoal.updateCheck.',

@@ -90,7 +90,7 @@ export function UpdatesDialog({ updates }: { readonly updates: StackUpdates }) {
               { key: 'value', label: text('command'), placeholder: 'wget -qO- http://localhost/', isRequired: true },
             ]}
           />
-          <Collapsible title={text('more')}>
+          <Collapsible title={text('more')} summary={`${text('healthyFor')} ${draft.healthyFor}`}>
             <div class="form-grid">
               <QuantityField {...duration('healthyFor', 'm')} />
               <QuantityField {...duration('interval', 'h')} />

@@ -1,5 +1,6 @@
 export const updates = {
-  'updates.built-image': '该镜像由 Shoal 自己构建。要在 git 堆栈中跟随其基础镜像，请使用：shoal stack deploy --rebuild-on-base-change',
+  'updates.built-image':
+    '该镜像由 Shoal 自己构建。要在 git 堆栈中跟随其基础镜像，请使用：shoal stack deploy --rebuild-on-base-change',
   'updates.interval-limited': 'Shoal 最多每小时查询一次标签，且至少每 90 天查询一次。',
   'updates.unchecked':
     '没有健康检查或检查命令时，更新的试运行只能证明这些应用可以启动：{names}。请添加 healthcheck 或 x-shoal.updateCheck。',
