@@ -1,5 +1,6 @@
 import { shortDigestOf } from '../../../protocol/data/update-window.ts';
 import { type ErrorCode, isAborted, outageOf, ShoalError } from '../../../protocol/errors.ts';
+import { withoutMessage } from '../../../protocol/messages/find-message.ts';
 import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { UpdateInput } from '../../../protocol/schemas/data/update.ts';
 import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
@@ -255,7 +256,9 @@ function outcomeOf({ records }: UpdatesDeps, { problem, steps }: SequentialRecor
   if (deploys.some((id) => !['succeeded', 'running'].includes(readOperation(records, id)?.state ?? 'running')))
     return { is: 'not-deployed' };
   if (code === 'cancelled') return { is: 'cancelled', reason };
-  if (stage === 'trying' && FAULTS_OF_IMAGES.some((each) => each === code)) return { is: 'rejected', reason };
+  // Only the trial's copy was rolled back, which a reader would take for production.
+  if (stage === 'trying' && FAULTS_OF_IMAGES.some((each) => each === code))
+    return { is: 'rejected', reason: withoutMessage(reason, 'apps.rolled-back') };
   const mayPass = isAborted(problem) || outageOf(code) !== undefined || code === 'in-progress';
   const isOfCopy = stage === 'preparing' && findStep(steps, 'start-trial') !== undefined;
   return { is: 'blocked', mayPass, reason: isOfCopy ? msg('updates.trial-cannot-run', { reason }) : reason };

@@ -7,7 +7,7 @@ import { Upstream } from '../../framework/upstream.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 const SETTINGS = 'x-shoal: { updates: { minAge: "0", healthyFor: 5s } }';
-const TIMING = 'interval: 2s, retries: 3, start_period: 90s';
+const TIMING = 'interval: 2s, retries: 3, start_period: 60s';
 const WAIT_MS = 900_000;
 
 /** A real application, and what its bad versions run before, or instead of, its own entry point. */
@@ -25,11 +25,12 @@ interface Application {
 }
 
 const GITEA_USER = 'curl -fsS localhost:3000/api/v1/users/ann';
-const WORDPRESS_MIGRATION = `$$db = new mysqli("db", "wordpress", "example", "wordpress");
-  if ($$db->query("SHOW TABLES")->num_rows) $$db->query("ALTER TABLE wp_posts ADD UNIQUE (post_author)");`.replaceAll(
-  '$$',
-  '$',
-);
+/** A migration that runs with each request. It fails once an author has two posts. */
+const WORDPRESS_MIGRATION = `mkdir -p wp-content/mu-plugins; cat >wp-content/mu-plugins/migrate.php <<'PHP'
+<?php
+global $wpdb;
+if ($wpdb->get_var('SHOW TABLES') && $wpdb->query('ALTER TABLE wp_posts ADD UNIQUE (post_author)') === false) wp_die('migration failed');
+PHP`;
 
 const applications: readonly Application[] = [
   {
@@ -74,7 +75,7 @@ const applications: readonly Application[] = [
       "curl -fs 'localhost/wp-admin/install.php?step=2' -d 'weblog_title=ann&user_name=ann&admin_email=ann@example.com&admin_password=Secret-1234&admin_password2=Secret-1234'",
     read: 'curl -fs localhost/',
     crashing: ['echo "LoadModule lost_module /usr/lib/apache2/lost.so" >>/etc/apache2/apache2.conf', /lost\.so/],
-    dataBreaking: [`php -r '${WORDPRESS_MIGRATION}'`, /Duplicate entry/],
+    dataBreaking: [WORDPRESS_MIGRATION, /health.*Duplicate entry/s],
   },
   {
     stack: 'redis',
