@@ -49,7 +49,7 @@ export const updates = {
   'updates.check-no-container':
     'The check command of {app} cannot run, because that app has no running container in the trial.',
   'updates.check-too-slow': 'The check command of {app} did not end within {duration}.',
-  'updates.check-failed': 'The check command of {app} exited with code {exitCode}: {output}',
+  'updates.check-failed': 'The check command of {app} failed with exit code {exitCode}: {output}',
   'updates.stack-changed': 'The stack has changed during the update, so its trial must be repeated.',
   'updates.incomplete':
     'A failed deploy has left changes in stack {stack}. Deploy it again, or run: shoal rollback {stack}',

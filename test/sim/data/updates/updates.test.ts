@@ -26,7 +26,7 @@ it('deploys each good version, keeps each bad one out, and sends one message for
       ['v3', 'crashes', /panic: no config/],
       ['v4', 'breaks-on-data', /cannot read the orders/],
       ['v5', 'crashes-later', /panic: out of handles/],
-      ['v6', 'fails-check', /check command of web exited with code 1: false 0 of 3 orders/],
+      ['v6', 'fails-check', /check command of web failed with exit code 1: false 0 of 3 orders/],
       ['v7'],
     ];
     for (const [name, flaw, reason] of versions) {
