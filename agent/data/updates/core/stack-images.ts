@@ -106,7 +106,7 @@ function holdOf(view: CatalogView, { app, version }: RunningApp, container: stri
 }
 
 /** Returns how far the updates of a stack have come. A later stack with the same name starts from nothing. */
-export function stateOf(view: CatalogView, stack: string): UpdateState {
+function stateOf(view: CatalogView, stack: string): UpdateState {
   const stackCreatedAt = readStack(view, stack)?.createdAt ?? '';
   const state = view.get(stateRecords.key(stack));
   return state?.stackCreatedAt === stackCreatedAt ? state : { stackCreatedAt, images: [], skipped: [] };
