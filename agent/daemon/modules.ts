@@ -15,6 +15,7 @@ import { createLinksModule, linksModule } from '../data/links/index.ts';
 import type { PreviewsAdapters } from '../data/previews/deps.ts';
 import { createPreviewsModule, previewsModule } from '../data/previews/index.ts';
 import { createRenamesModule, renamesModule } from '../data/renames/index.ts';
+import { createUpdatesModule, updatesModule } from '../data/updates/index.ts';
 import { adoptionModule, createAdoptionModule } from '../fleet/adoption/index.ts';
 import { bootstrapModule, createBootstrapModule } from '../fleet/bootstrap/index.ts';
 import {
@@ -208,6 +209,7 @@ export const modules = ModuleList.of<Base>()
   .add('data/backups/drills', drillsModule, createDrillsModule)
   .add('data/backups/transfer', transferModule, createTransferModule)
   .add('data/backups/mesh-restore', meshRestoreModule, createMeshRestoreModule)
+  .add('data/updates', updatesModule, createUpdatesModule)
   .add('fleet/releases', releasesModule, createReleasesModule)
   .add('fleet/bootstrap', bootstrapModule, createBootstrapModule)
   .add('fleet/machine-pools', machinePoolsModule, createMachinePoolsModule)

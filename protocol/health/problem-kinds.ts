@@ -83,6 +83,8 @@ export const problemKinds = {
   'standby.degraded': 'warning',
   'standby.stale': 'warning',
   'token.expiring': 'warning',
+  'update.blocked': 'warning',
+  'update.failed': 'warning',
   'volume.diverged': 'warning',
   'volume.failed-over': 'warning',
   'volume.failover-blocked': 'warning',

@@ -89,7 +89,7 @@ const byActions: Readonly<Record<string, readonly Preparation[]>> = {
   'delete-backup list-files upload-backup restore restore-file drill': BACKUP,
   'undo-restore': [step('restore', { 'without a backup': false })],
   'lift-fork-limits': [step('fork', { 'with its URL': false })],
-  'delete-database convert-database upgrade-database import-database rotate-password': DATABASE,
+  'delete-database convert-database upgrade-database update-database import-database rotate-password': DATABASE,
   'restore-to-time restore-table': [
     step('create-database', { stack: 'shop' }, 8_000),
     step('back-up', { stack: 'shop', 'one volume': false }, 12_000),

@@ -44,6 +44,7 @@ const showFloating: Step = () => ({ operation: 'getFloatingAddresses' });
 const showImageStorage: Step = () => ({ operation: 'getImageStorage' });
 const showOperations: Step = () => ({ operation: 'listOperations' });
 const showRuns: Step = ({ stack, app }) => ({ operation: 'listRuns', query: { stack, app } });
+const showUpdates: Step = ({ stack }) => ({ operation: 'listUpdates', query: { stack } });
 const showUsage: Step = () => ({ operation: 'getUsage' });
 const showVolumes: Step = ({ stack }) => ({ operation: 'listVolumes', query: { stack } });
 const showVolume: Step = ({ stack, subject }) => ({
@@ -135,6 +136,8 @@ export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
   'standby.degraded': showVolume,
   'standby.stale': showVolume,
   'token.expiring': () => ({ operation: 'listAccessTokens' }),
+  'update.blocked': showUpdates,
+  'update.failed': showUpdates,
   'volume.diverged': showVolume,
   'volume.unlisted': onHost('docker volume ls'),
   'volume.failed-over': showVolumes,

@@ -256,6 +256,18 @@ export const backupActions: Readonly<Record<string, Action>> = {
       request: { body: { stack, drill: expression ? { schedule: { expression } } : null } },
     };
   }),
+  'set-updates': sends('setUpdates', { ...backups, weight: 0.6 }, (turn) => {
+    const stack = turn.stackName();
+    const isEnabled = turn.dice.chance('on', 0.7);
+    const minAgeMs = turn.maybe('at once', 0, 0.5);
+    // That app has no upstream image, so only `update-database` deploys one.
+    const body = { reset: true, isEnabled, minAgeMs, apps: ['web'], healthyForMs: 5_000 };
+    const chosen = flags({ on: isEnabled, off: !isEnabled, 'min-age': minAgeMs?.toString() });
+    return {
+      command: `stack updates set ${stack} --reset${chosen} --app web --healthy-for 5s`,
+      request: { params: { stack }, body },
+    };
+  }),
 
   fork: sends('restoreStack', { ...forks, weight: 2 }, async (turn) => {
     const stack = await turn.stack(({ hasSource }) => hasSource);
