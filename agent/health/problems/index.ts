@@ -21,8 +21,8 @@ import { silenceCommands } from './silences/commands.ts';
 import { activeSilences } from './silences/core/silences.ts';
 import { silenceRecords } from './silences/records.ts';
 import { silenceRoutes } from './silences/routes.ts';
-import { findExpiringTokens } from './token-check.ts';
 import { findSkippedKeys, reportSkippedKeys } from './skipped-keys.ts';
+import { findExpiringTokens } from './token-check.ts';
 
 export const problemsModule = {
   records: [startsRecord, silenceRecords],

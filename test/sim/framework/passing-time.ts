@@ -7,12 +7,7 @@ export const DAY_MS = 86_400_000;
  * `settleMs` of each step, and sleep through the rest. The monotonic clock moves too, so they do
  * not discount it as a step of the wall clock.
  */
-export async function passDays(
-  mesh: MemoryMesh,
-  days: number,
-  stepDays = 1,
-  settleMs = 15_000,
-): Promise<void> {
+export async function passDays(mesh: MemoryMesh, days: number, stepDays = 1, settleMs = 15_000): Promise<void> {
   for (let leftDays = days; leftDays > 0; leftDays -= stepDays) {
     mesh.clock.sleep(Math.min(stepDays, leftDays) * DAY_MS - settleMs);
     await mesh.advance(settleMs);

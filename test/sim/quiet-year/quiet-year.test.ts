@@ -114,15 +114,6 @@ async function oldBackupRestores(year: Year): Promise<void> {
 it('a mesh that is left alone for a year looks after itself', () =>
   onMesh(twoProviders, async (mesh) => {
     const year = new Year(mesh);
-    await using _log = {
-      async [Symbol.asyncDispose]() {
-        console.log(
-          year.day,
-          year.problems(),
-          year.mails.map(({ day, subject, text }) => `${day} ${subject}\n${text.slice(0, 500)}`).join('\n'),
-        );
-      },
-    };
     await year.setUp();
     await hostIsOffFor40Days(year);
     await hostsLoseContactForADay(year);
@@ -135,13 +126,12 @@ it('a mesh that is left alone for a year looks after itself', () =>
     const good = Array.from({ length: 13 }, (_, index) => `v${index}`).filter((name) => !(name in flaws));
     expect(year.hub.everRan('shop/web')).toEqual(good);
     expect([year.missingOrders('web'), year.missingOrders('db'), year.problems()]).toEqual([[], [], []]);
-    expect(year.paused).not.toContain('db');
+    expect([...year.paused].filter((each) => each.startsWith('shop/db '))).toEqual([]);
     const drills = year.platform.backupSchedules.of('shop').drills;
     expect(drills.length).toBeGreaterThan(1);
     expect(drills.filter(({ problem }) => problem)).toEqual([]);
-    console.log(beforeTheMove, censusOf(year));
     for (const [what, count] of Object.entries(censusOf(year)))
       expect(count, what).toBeLessThanOrEqual(1.25 * Reflect.get(beforeTheMove, what));
     await oldBackupRestores(year);
-    expect(year.mails.length).toBeLessThanOrEqual(10);
+    expect(year.mails.length, year.mails.map(({ subject }) => subject).join('\n')).toBeLessThanOrEqual(10);
   }));

@@ -35,7 +35,7 @@ export class Year {
   readonly mesh: MemoryMesh;
   readonly hub: Publisher;
   readonly mails: (Mail & { readonly day: number })[] = [];
-  /** The apps that a backup has paused. */
+  /** Each pause of a container, as `STACK/APP on day N`. */
   readonly paused = new Set<string>();
   day = 0;
   /** The host to which the owner sends commands. */
@@ -43,6 +43,7 @@ export class Year {
   /** The acknowledged orders, by the app that has stored them. */
   readonly #orders = { web: [] as string[], db: [] as string[] };
   readonly #startMs: number;
+  #problemsOnLastDay = '';
 
   constructor(mesh: MemoryMesh) {
     this.mesh = mesh;
@@ -56,7 +57,8 @@ export class Year {
       engine.create = (request, signal) => (request.image.includes('postgres') ? asServer : asItIs)(request, signal);
       const pause = engine.pause.bind(engine);
       engine.pause = (engineId, signal) => {
-        this.paused.add(engine.containers.find((each) => each.engineId === engineId)?.labels[labelKeys.app] ?? '');
+        const { labels = {} } = engine.containers.find((each) => each.engineId === engineId) ?? {};
+        this.paused.add(`${labels[labelKeys.stack]}/${labels[labelKeys.app]} on day ${this.day}`);
         return pause(engineId, signal);
       };
     }
@@ -76,10 +78,26 @@ export class Year {
   async setUp(): Promise<void> {
     const { mesh, platform } = this;
     await this.run(
-      putCommand(platform, smtp, {}, { host: 'smtp.test', security: 'starttls', port: 587, isClearTextLoginAllowed: false, from: 'shoal@example.com' }),
+      putCommand(
+        platform,
+        smtp,
+        {},
+        {
+          host: 'smtp.test',
+          security: 'starttls',
+          port: 587,
+          isClearTextLoginAllowed: false,
+          from: 'shoal@example.com',
+        },
+      ),
     );
     await this.run(
-      putCommand(platform, notificationChannels, { name: 'ops' }, { format: 'email', host: '', recipients: ['ann@example.com'] }),
+      putCommand(
+        platform,
+        notificationChannels,
+        { name: 'ops' },
+        { format: 'email', host: '', recipients: ['ann@example.com'] },
+      ),
     );
     await this.run({ kind: 'acme.put', email: 'ops@example.com', directory: LETS_ENCRYPT_DIRECTORY });
     await putTarget(mesh, mesh.host(1));
@@ -146,8 +164,6 @@ export class Year {
     if (this.problems().join() !== before) await mesh.advance(MAIL_MS);
     this.#problemsOnLastDay = this.problems().join();
   }
-
-  #problemsOnLastDay = '';
 
   #order(): void {
     for (const app of ['web', 'db'] as const)

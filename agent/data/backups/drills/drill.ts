@@ -31,16 +31,24 @@ const DRILL_HOURS_MAX = 12;
 export type DrillsDeps = SchedulesDeps & { readonly platform: RestoresApi };
 type Input = DrillInput & { readonly copy: string };
 
-/** Returns the backup that a drill proves. By default that is the latest one in the place where the schedule keeps them. @throws ShoalError not-found */
-export function backupToProve(view: CatalogView, stack: string, { backup, place }: DrillInput): BackupRecord {
+/** Finds the backup that a drill proves. By default that is the latest one in the place where the schedule keeps them. */
+export function findBackupToProve(
+  view: CatalogView,
+  stack: string,
+  { backup, place }: DrillInput,
+): BackupRecord | undefined {
   const all = backupsOf(view, stack, drillActorOf(view, stack)).filter(
     (each) =>
       (place === undefined || each.places.includes(place)) &&
       (backup === undefined ? !['restore', 'fork', 'upload'].includes(each.cause) && !each.only : each.id === backup),
   );
   // Default backups in the mesh are often newer, and must not keep the off-site ones from being proven.
-  const found =
-    all.find(({ places }) => places.some((name) => isOffSite(name) && schedulesUsing(view, name))) ?? all[0];
+  return all.find(({ places }) => places.some((name) => isOffSite(name) && schedulesUsing(view, name))) ?? all[0];
+}
+
+/** Like `findBackupToProve`. @throws ShoalError not-found */
+export function backupToProve(view: CatalogView, stack: string, input: DrillInput): BackupRecord {
+  const found = findBackupToProve(view, stack, input);
   if (found === undefined) throw new ShoalError('not-found', msg('drills.no-backup', { stack }));
   return found;
 }
