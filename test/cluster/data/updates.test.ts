@@ -1,7 +1,6 @@
-import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StackUpdates } from '../../../protocol/schemas/data/update.ts';
-import { IMAGE_TYPE, wholeBlob } from '../../framework/random-image.ts';
+import { publishVersion } from '../../framework/publish-version.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import { Upstream } from '../../framework/upstream.ts';
 import { waitFor } from '../../framework/wait.ts';
@@ -111,25 +110,9 @@ describe('three real applications that follow their upstream images', { tags: 'l
     (await list<{ id: string }>(`/v1/containers?stack=${stack}`)).map(({ id }) => id).sort();
   const problems = () => list<{ kind: string; stack?: string }>('/v1/problems');
 
-  /** Moves an application's tag to a new image: the first one, with a script before its entry point. Returns its digest. */
-  async function publish({ repository, tag }: Application, script: string): Promise<string> {
-    const read = async (path: string) =>
-      JSON.parse(
-        await text(await upstream.client.send('GET', `/v2/${repository}/${path}`, { headers: { accept: IMAGE_TYPE } })),
-      );
-    const first = await read(`manifests/${tag}-first`);
-    const settings = await read(`blobs/${first.config.digest}`);
-    settings.config.Entrypoint = ['/bin/sh', '-ec', `${script}\nexec "$@"`, 'sh', ...settings.config.Entrypoint];
-    const config = wholeBlob(Buffer.from(JSON.stringify(settings)));
-    const described = { ...first, config: { ...first.config, digest: config.digest, size: config.sizeBytes } };
-    const manifest = wholeBlob(Buffer.from(JSON.stringify(described)));
-    await upstream.client.push(repository, tag, { manifest, config, layers: [] });
-    return manifest.digest;
-  }
-
   /** Publishes a version, and waits for what Shoal does by itself once it has looked up the tag. */
   async function release(application: Application, script: string) {
-    const digest = await publish(application, script);
+    const digest = await publishVersion(upstream, application, script);
     const status = async () => (await list<StackUpdates>(`/v1/updates?stack=${application.stack}`))[0];
     const imageIn = (found?: StackUpdates) => found?.images.find(({ app }) => app === 'app');
     // The mesh caches a tag for some seconds.

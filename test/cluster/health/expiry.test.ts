@@ -1,16 +1,16 @@
 /** @module-tag long */
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { x509Signer } from '../../../agent/traffic/certificates/x509-signer.ts';
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
+import { moveClocks } from '../../framework/moved-clock.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import { SmtpServer } from '../../framework/smtp-server.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 const DAY_MS = 86_400_000;
 const KINDS = ['certificate.expiring', 'job.missed', 'token.expiring'];
-const SHOAL = resolve(import.meta.dirname, '../../../bin/shoal');
 
 // libfaketime moves the time of the agents and the CLI. Docker, nginx and the SMTP server keep the real time.
 it('warns once about what expires, keeps the bin, and renews the CA, on hosts that are off across those dates', async () => {
@@ -30,9 +30,7 @@ it('warns once about what expires, keeps the bin, and renews the CA, on hosts th
   }
   async function restartOnDay(day: number): Promise<void> {
     for (const host of cluster.hosts) await host.stop('agent', 'KILL');
-    const variables = `LD_PRELOAD='/usr/$LIB/faketime/libfaketimeMT.so.1' FAKETIME=+${day}d FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0`;
-    await writeFile(join(folder, 'shoal'), `#!/bin/sh\n${variables} exec ${SHOAL} "$@"\n`, { mode: 0o755 });
-    vi.stubEnv('SHOAL_BIN', join(folder, 'shoal'));
+    await moveClocks(folder, day);
     await Promise.all(cluster.hosts.map((host) => host.start('agent')));
   }
   const problems = async () => (await h1.api<{ items: HealthProblem[] }>('GET', '/v1/problems')).body.items;
