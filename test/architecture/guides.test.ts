@@ -12,7 +12,7 @@ import { splitCommand } from '../../protocol/workloads/split-command.ts';
 import { complaintAbout } from '../framework/command-lines.ts';
 import { root } from './import-graph.ts';
 
-const MAX_GUIDES = 38;
+const MAX_GUIDES = 39;
 const MAX_WORDS = 45_000;
 
 /** Decision records describe the past, so they may name commands and pages that are gone. */

@@ -7,7 +7,7 @@ import type { Certificate } from '../../../../protocol/schemas/traffic/certifica
 import { waitFor } from '../../../framework/wait.ts';
 import { DAYS_PER_MONTH, Site, WAIT_MS } from './site.ts';
 
-// A year in 12 monthly steps. The tests build on each other. test/sim/quiet-year lives every day of the same year.
+// A year in 12 monthly steps. The tests build on each other. test/sim/fleet/quiet-year lives every day of the same year.
 
 const DAY_MS = 86_400_000;
 const badVersions: Readonly<Record<number, string>> = {

@@ -76,7 +76,7 @@ it('has considered every field. Decide whether a new one reaches outside its sta
   const { networks, volumes } = StackDocument.properties;
   expect([StackDocument, StackApp, networks.items, volumes.items].map(fieldsOf)).toMatchInlineSnapshot(`
     [
-      "apps inactive networks volumes secrets",
+      "apps inactive networks volumes secrets updates",
       "name spec cluster mode replicas autoscale alerts sleepAfterMs canary traffic schedule timeZone rollout metrics pull dependsOn releaseCommand ports routes localMounts dataPaths at origins",
       "name description internal macvlan external at",
       "name external nfs plugin standbyIntervalMs autoFailover failoverDelayMs source seed at",

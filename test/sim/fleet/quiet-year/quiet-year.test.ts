@@ -1,15 +1,15 @@
 /** @module-tag long */
 import { expect, it } from 'vitest';
-import type { MemoryHost } from '../../framework/memory-host.ts';
-import { createMeshRobot } from '../../framework/mesh-robot.ts';
-import { restoresOf } from '../data/backups/restore/scenario.ts';
-import { backupsAt } from '../data/backups/scenario.ts';
-import { pullable } from '../data/databases/scenario.ts';
-import type { Flaw } from '../data/updates/update-scenario.ts';
-import { deployed, MiB, onEngines, onMesh } from '../framework/agent-scenario.ts';
-import { DAY_MS } from '../framework/passing-time.ts';
-import { replaceHosts } from '../framework/replace-hosts.ts';
-import { boot, cutPower, isolate } from '../storage/standbys/scenario.ts';
+import type { MemoryHost } from '../../../framework/memory-host.ts';
+import { createMeshRobot } from '../../../framework/mesh-robot.ts';
+import { restoresOf } from '../../data/backups/restore/scenario.ts';
+import { backupsAt } from '../../data/backups/scenario.ts';
+import { pullable } from '../../data/databases/scenario.ts';
+import type { Flaw } from '../../data/updates/update-scenario.ts';
+import { deployed, MiB, onEngines, onMesh } from '../../framework/agent-scenario.ts';
+import { DAY_MS } from '../../framework/passing-time.ts';
+import { replaceHosts } from '../../framework/replace-hosts.ts';
+import { boot, cutPower, isolate } from '../../storage/standbys/scenario.ts';
 import { addOrders, IMAGE, ordersIn, Year } from './year.ts';
 
 const OLD = [1, 2, 3];
