@@ -284,7 +284,17 @@ it('creates a stack without a source, shows its app, edits its settings, and del
   await link('Close the panel of web').click();
   await page.getByRole('region', { name: 'demo/web' }).waitFor();
   const tabs = await page.getByRole('navigation', { name: 'demo' }).getByRole('link').allTextContents();
-  expect(tabs).toEqual(['Overview', 'Deploys', 'Variables', 'Routes', 'Logs', 'Metrics', 'Data', 'Settings']);
+  expect(tabs).toEqual([
+    'Overview',
+    'Deploys',
+    'Variables',
+    'Routes',
+    'Logs',
+    'Metrics',
+    'Data',
+    'Updates',
+    'Settings',
+  ]);
   expect(await page.getByText('Not in the source').count()).toBe(0);
   await expectAccessible('a stack without a source');
 
