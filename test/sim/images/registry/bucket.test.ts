@@ -132,6 +132,8 @@ it(
     mesh.upstream.s3.down.clear();
     await inBucket(mesh, next);
     await replicas(mesh, next, 0);
+    // The last check of the bucket is cached for this long.
+    await mesh.advance(5_000);
     expect(await status(mesh)).toMatchObject({
       current: { stored: { count: 6 } },
       backlog: { count: 0 },
