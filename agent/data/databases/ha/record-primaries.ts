@@ -20,8 +20,11 @@ export function recordPrimaries(deps: DatabasesDeps): void {
   const stewardKey = (fullName: string) => stewardKeyOf(fullName.split('/')[0] ?? '');
   function writesOf(record: DatabaseRecord | undefined): Write[] {
     if (record?.ha === undefined) return [];
-    const { replica } = holderOf(hostsApi.containers({ stack: record.stack, app: record.name }), 'primary') ?? {};
+    const { replica, roles } =
+      holderOf(hostsApi.containers({ stack: record.stack, app: record.name }), 'primary') ?? {};
     if (replica === undefined || replica === (record.ha.primary?.replica ?? 0)) return [];
+    // A demoted primary keeps its claim for a few checks, and would get the role back if its successor stopped just then.
+    if (roles?.some(({ name, isInDoubt }) => name === 'primary' && isInDoubt)) return [];
     const primary = { replica, since: timestamp({ nowMs: clock.nowMs() }) };
     return [databaseWrite({ ...record, ha: { ...record.ha, primary } })];
   }

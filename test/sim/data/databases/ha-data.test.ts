@@ -35,8 +35,6 @@ function siteOf(db: Databases, patroni: FakePatroni) {
       await mesh.until('the new primary is recorded', () => db.record?.ha?.primary?.replica === primary().number);
       files.set = () => files;
       primary().files.set('rows', rows);
-      // A commit waits for a standby, which Patroni promotes if the primary stops first.
-      patroni.rolesOf();
     },
     expectReplicas(rows: string): void {
       primary();

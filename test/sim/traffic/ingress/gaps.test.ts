@@ -86,7 +86,6 @@ describe('every proxy responds at once', () => {
   it.each<[string, (mesh: MemoryMesh) => unknown]>([
     ['a crash', (mesh) => hostOf(mesh).engine.exit(only(mesh).engineId ?? '', 1)],
     ["a user's stop", (mesh) => mesh.run(1, power(mesh, 'stop'))],
-    ['scaling to 0', (mesh) => mesh.run(1, scaleOf('web', 0))],
   ])('after %s', (_name, act) =>
     withApp(async (mesh, outcomes) => {
       await act(mesh);
@@ -94,6 +93,13 @@ describe('every proxy responds at once', () => {
       expect(outcomes().join()).not.toContain('held');
     }),
   );
+
+  // A proxy can hear of the stop a moment before the app's record tells it why.
+  it('after scaling to 0', () =>
+    withApp(async (mesh, outcomes) => {
+      await mesh.run(1, scaleOf('web', 0));
+      await mesh.until('the refusal', () => outcomes().every((each) => each.endsWith('503')), 2_000);
+    }));
 
   it('when a container crashes after its restart', () =>
     withApp(async (mesh, outcomes) => {
