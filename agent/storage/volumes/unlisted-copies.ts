@@ -71,6 +71,8 @@ export class UnlistedCopies {
       else if (copy !== undefined) this.#listed.delete(id);
       else if (before !== undefined && !kept.has(id)) {
         this.#listed.delete(id);
+        // Undoing an adoption gives the Docker volume back to its project.
+        if (before.isFromHost) continue;
         this.#unlisted.set(id, { copy: before, isReported: false });
         this.#controller.wake(id, SETTLE_MS);
       }
