@@ -29,7 +29,7 @@ export class CallbackTracer implements Disposable {
 
   run<T>({ controller, key }: ControllerKey, work: () => T): T {
     const run: Run = { owner: JSON.stringify({ controller, key }) };
-    // Node.js reports a rejection that nobody handles only after the current microtasks.
+    // Node.js reports an unhandled rejection only after the current microtasks.
     const end = () =>
       setImmediate(() => {
         run.owner = undefined;

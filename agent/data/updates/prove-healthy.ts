@@ -14,7 +14,7 @@ import { crashKeyOf, faultOf } from './core/trial.ts';
 import type { UpdatesDeps } from './deps.ts';
 
 const LOOK_MS = 1_000;
-/** Time in which nobody has looked at the apps, as during a freeze of this host, does not count as healthy. */
+/** Time in which the apps were not checked, as during a freeze of this host, does not count as healthy. */
 const GAP_MAX_MS = 5_000;
 const CHECK_TIMEOUT_MS = 5 * 60_000;
 

@@ -1,4 +1,4 @@
-// Time during which the whole mesh was off does not count in the bin, because nobody could have undeleted a stack then.
+// Time during which the whole mesh was off does not count in the bin, because no user could have undeleted a stack then.
 //
 // - While the bin has a stack, one member overwrites one record with the time, every 10 minutes.
 // - If that member has started long after the stored time, no member ran in between. It adds that gap to the record.

@@ -2,7 +2,7 @@
  * Decides whether an agent has died inside a key. Many keys are in progress at once, but JavaScript runs one callback at a time, so
  * only the key of the last callback, or the key that holds the memory, can be the cause. In doubt, no key is blamed.
  *
- * - A kill from outside or a power loss leaves no sign, and blames nobody.
+ * - A kill from outside or a power loss leaves no sign, and blames no key.
  * - A blocked event loop or an uncaught exception blames the key whose callback was running.
  * - Exhausted memory blames the key that took a third of the limit, in its last callback or over many. The callback that made the
  *   last allocation may be innocent.

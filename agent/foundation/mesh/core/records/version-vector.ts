@@ -116,7 +116,7 @@ export class VersionVector {
     this.#prune();
   }
 
-  /** Forgets everything, because the catalog may have lost records that nobody deleted. */
+  /** Forgets everything, because the catalog may have lost records that were not deleted. */
   clear(): void {
     this.#untilMs.clear();
     this.#dots.clear();
