@@ -31,6 +31,10 @@ const DRILL_HOURS_MAX = 12;
 export type DrillsDeps = SchedulesDeps & { readonly platform: RestoresApi };
 type Input = DrillInput & { readonly copy: string };
 
+/** The backup before the release command of a stack's first deploy has no apps that a drill could start. */
+const isOfWholeStack = ({ cause, only, deploy }: BackupRecord): boolean =>
+  !['restore', 'fork', 'upload'].includes(cause) && !only && (cause !== 'release-command' || deploy !== undefined);
+
 /** Finds the backup that a drill proves. By default that is the latest one in the place where the schedule keeps them. */
 export function findBackupToProve(
   view: CatalogView,
@@ -40,7 +44,7 @@ export function findBackupToProve(
   const all = backupsOf(view, stack, drillActorOf(view, stack)).filter(
     (each) =>
       (place === undefined || each.places.includes(place)) &&
-      (backup === undefined ? !['restore', 'fork', 'upload'].includes(each.cause) && !each.only : each.id === backup),
+      (backup === undefined ? isOfWholeStack(each) : each.id === backup),
   );
   // Default backups in the mesh are often newer, and must not keep the off-site ones from being proven.
   return all.find(({ places }) => places.some((name) => isOffSite(name) && schedulesUsing(view, name))) ?? all[0];

@@ -12,15 +12,13 @@ import { operationKind } from '../../../foundation/operations/extension-points.t
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { drillAdmin } from '../restore/temporary-fork.ts';
 import { scheduleKeyOf, scheduleRecords, stackIn } from '../schedules/records.ts';
-import { hasCopy, runningDrillsOf, sourceOfLeftover, startDrill } from './core/decisions.ts';
+import { hasCopy, isBackupComing, runningDrillsOf, sourceOfLeftover, startDrill } from './core/decisions.ts';
 import { nextDrillMs } from './core/results.ts';
 import { backupToProve, type DrillsDeps, defineDrill, findBackupToProve } from './drill.ts';
 import { findFailedDrills, findMissedDrills } from './problems.ts';
 import { DRILLS_STEWARD_KEY, drillRecords } from './records.ts';
 
 const REMOVAL_RETRY_MS = 5 * 60_000;
-/** A stack's first backup may be due at the same time as its first drill, which waits this long for it. */
-const FIRST_BACKUP_MS = 3_600_000;
 const FIRST_BACKUP_POLL_MS = 10_000;
 
 const startCommand = defineCommand('drill.start', {
@@ -61,7 +59,7 @@ function runDrills({ controllers, catalog, records, runningOperations, commands,
       }
       const leftMs = nextDrillMs(records, stack) - clock.nowMs();
       if (leftMs > 0) return { requeueAfterMs: leftMs };
-      if (-leftMs < FIRST_BACKUP_MS && findBackupToProve(records, stack, {}) === undefined)
+      if (isBackupComing(records, stack, clock.nowMs()) && findBackupToProve(records, stack, {}) === undefined)
         return { requeueAfterMs: FIRST_BACKUP_POLL_MS };
       if (runningDrillsOf(records).every((drill) => drill.stack !== stack))
         await commands.run({ kind: 'drill.start', stack }, context);

@@ -15,6 +15,8 @@ import type { BackupRun } from './backup-run.ts';
 import type { OnlineServer } from './copy-online.ts';
 
 const PROBE_MS = 30_000;
+/** A backup that was missed while the hosts were off starts with them, when the server is still recovering. */
+const READY_WAIT_MS = 60_000;
 
 /** With `online`, its one volume is that of a PostgreSQL server, which is backed up without a pause. */
 export type CopiedSet = VolumeSet & { readonly online?: OnlineServer };
@@ -36,11 +38,15 @@ export async function withOnlineSets(run: BackupRun, sets: readonly VolumeSet[])
 
 async function onlineServerOf(run: BackupRun, { database }: PlannedVolume, set: VolumeSet) {
   if (database?.engine !== 'postgres') return undefined;
-  const containers = run.deps.view.containersOf(database.stack, database.name);
-  if (!containers.some((each) => isReachable(each) && each.phase === 'running')) return undefined;
+  const { deps, step } = run;
+  const isRunning = () =>
+    deps.view.containersOf(database.stack, database.name).some((each) => isReachable(each) && each.phase === 'running');
+  const isSettled = () => !isRunning() || serverOf(deps, database, step.actor) !== undefined;
+  await deps.volumeHost.waitUntil(isSettled, READY_WAIT_MS, step.signal);
+  if (!isRunning()) return undefined;
   const found = await probe(run, database, set);
   if ('server' in found) return found;
-  run.step.note(msg('backing-up.not-online', { database: keyOfVolume(database), reason: found.reason }));
+  step.note(msg('backing-up.not-online', { database: keyOfVolume(database), reason: found.reason }));
   return undefined;
 }
 

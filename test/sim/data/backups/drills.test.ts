@@ -104,6 +104,15 @@ it('runs on its schedule, reports a failure until the next success, and is not b
     ).not.toContain('-drill-');
   }));
 
+it('waits for the first backup if both were missed', () =>
+  withBackups({ hosts: 1 }, async (site, { mesh }) => {
+    const schedule = { expression: '0 3 * * *' };
+    await site.schedule.set({ schedule, drill: { schedule } });
+    mesh.clock.sleep(30 * HOUR_MS);
+    await mesh.until('a result', () => site.schedule.get().drills.length > 0, 900_000);
+    expect(site.schedule.get().drills.map(({ problem }) => problem)).toEqual([undefined]);
+  }));
+
 it('fails with the reason, and leaves production as it is', () =>
   withBackups({ hosts: 1, team: 'red' }, async (site, shop) => {
     const { mesh } = shop;

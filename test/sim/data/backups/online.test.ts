@@ -159,3 +159,16 @@ it(
     expect(JSON.stringify(operation)).toContain('The server has wal_level=minimal');
   }),
 );
+
+it(
+  'waits for a server that is not healthy yet, instead of pausing it',
+  withDatabase(async (db, mesh) => {
+    const { host, container } = appOn(mesh, 'db-data');
+    const paused = vi.spyOn(host.engine, 'pause');
+    const stopFailing = mesh.clock.every(1, () => host.engine.setHealth(container.engineId, 'unhealthy'));
+    await mesh.until('the failed check', () => !mesh.host(1).platform.containers({ stack: 'team' })[0]?.ready);
+    mesh.clock.after(3_000, stopFailing);
+    const { state } = await db.finished(await begin(mesh, 1, take));
+    expect([state, paused.mock.calls]).toEqual(['succeeded', []]);
+  }),
+);

@@ -115,7 +115,7 @@ it('refuses what it could not do, lets only admins add a target, and gives forks
     await expect(asDeveloper()).rejects.toThrow('Only a mesh admin');
     await schedule.set({ places: ['main'], only: ['team/db'] });
     await asDeveloper();
-    expect(schedule.get()).toMatchObject({ isDefault: false, only: ['team/db'], keep: { monthly: 6 } });
+    expect(schedule.get()).toMatchObject({ isDefault: false, only: ['team/db'], keep: { monthly: 7 } });
     await deployed(mesh, 1, { kind: 'backup.create', stack: 'shop' });
     const reset = mesh.run(1, { kind: 'backup.schedule', stack: 'shop', reset: true }, { actor });
     await expect(reset).rejects.toThrow('lower the retention');

@@ -17,12 +17,15 @@ import { compareText } from '../../../../foundation/lib/core/order.ts';
 import { runningOperationsOf } from '../../../../foundation/operations/core/locks.ts';
 import { operationType } from '../../../../foundation/operations/core/operation-type.ts';
 import { forkOf } from '../../../../workloads/apps/core/stacks.ts';
+import { runningBackups } from '../../core/operations.ts';
 import { backupOriginOf } from '../../core/owners.ts';
+import { nextBackupMs } from '../../schedules/core/due.ts';
 import { scheduleKeyOf } from '../../schedules/records.ts';
 import { canDrill } from './results.ts';
 
 /** Each team, and the mesh admins, can have one of them. */
 const DRILLS_AT_ONCE = 2;
+const BACKUP_SOON_MS = 3_600_000;
 
 export const drillOperation = operationType('drill', Type.Object({ ...DrillInput.properties, copy: Name }));
 
@@ -62,6 +65,11 @@ export function sourceOfLeftover(view: CatalogView, copy: string): string | unde
     ? source
     : undefined;
 }
+
+/** Checks whether a backup of a stack, or of the whole mesh, runs or is due soon. A drill with nothing to prove waits for it. */
+export const isBackupComing = (view: CatalogView, stack: string, nowMs: number): boolean =>
+  runningBackups(view).some((backup) => (backup.stack ?? stack) === stack) ||
+  Math.min(nextBackupMs(view, stack), nextBackupMs(view, undefined)) - nowMs < BACKUP_SOON_MS;
 
 export function startDrill(
   { kind: _, stack, ...given }: CommandOf<'drill.start'>,

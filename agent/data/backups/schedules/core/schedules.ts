@@ -37,9 +37,9 @@ import { meshScheduleRecord, scheduleKeyOf, scheduleRecords } from '../records.t
 const HOUR_MS = 3_600_000;
 /** Default backups are spread over 02:00 to 05:00 UTC. */
 const NIGHT = { firstHour: 2, minutes: 180 };
-/** Each backup in the mesh is a full copy, while a target stores only the changes. */
 const KEPT_IN_MESH: Retention = { last: 3, daily: 7, weekly: 0, monthly: 0 };
-const KEPT_OFF_SITE: Retention = { last: 3, daily: 7, weekly: 4, monthly: 6 };
+/** The current month counts too, so the oldest backup is between five and six months old. */
+const KEPT_OFF_SITE: Retention = { last: 3, daily: 7, weekly: 4, monthly: 7 };
 const DRILL_TICKS_CHECKED = 4;
 
 export const retentionRules = ['last', 'daily', 'weekly', 'monthly'] as const;
