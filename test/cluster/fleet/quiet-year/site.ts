@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { vi } from 'vitest';
 import type { StackUpdates } from '../../../../protocol/schemas/data/update.ts';
 import { BackupServers } from '../../../framework/backup-servers.ts';
-import { moveClocks } from '../../../framework/moved-clock.ts';
+import { moveClocks, movePostgresClock, POSTGRES_WITH_CLOCK } from '../../../framework/moved-clock.ts';
 import { publishVersion } from '../../../framework/publish-version.ts';
 import { RealCluster } from '../../../framework/real-cluster.ts';
 import { SmtpServer } from '../../../framework/smtp-server.ts';
@@ -31,7 +31,7 @@ const compose = {
       image: 'redis:7',
       pull_policy: 'daily',
       volumes: ['carts:/data'],
-      healthcheck: { test: 'redis-cli ping', interval: '2s', retries: 3 },
+      healthcheck: { test: 'redis-cli ping', interval: '10s', retries: 3 },
     },
   },
   volumes: { receipts: {}, carts: {} },
@@ -71,14 +71,17 @@ export class Site {
     const servers = cleanup.use(await BackupServers.start(pid, ip));
     const smtp = cleanup.use(await SmtpServer.start({ pid, ip, security: 'none', hasLogin: false }));
     const site = new Site(cluster, upstream, servers, smtp);
-    await cluster.script('registry', 'push', 'postgres:15', 'redis:7', 'redis:7-first');
+    await cluster.script('registry', 'push', 'postgres:15', 'postgres:15-first', 'redis:7', 'redis:7-first');
+    await publishVersion(upstream, { repository: 'library/postgres', tag: '15' }, POSTGRES_WITH_CLOCK);
     await cluster.pushImages('python');
     await writeFile(join(servers.folder, 'compose.yaml'), JSON.stringify(compose));
     await site.shell.addSftpTarget('main');
     await site.run(`shoal setting set smtp --host ${ip} --port ${smtp.settings.port} --security none --from shoal@example.com
       shoal notify set mail --to ann@example.com
       shoal image upstream set docker.io --url http://registry.test:5000
-      shoal db create shop/db --engine postgres --version 15
+      shoal db create shop/db --engine postgres --version 15`);
+    await site.#moveDatabaseClock();
+    await site.run(`shoal restart shop/db
       shoal db link shop/db shop
       echo 'CREATE TABLE orders (n int PRIMARY KEY)' | shoal db shell shop/db
       shoal stack deploy shop --yes
@@ -116,6 +119,7 @@ export class Site {
     const digest = await publishVersion(this.#upstream, REDIS, script);
     this.month += 1;
     await Promise.all(this.hosts.map((host) => this.cluster.script('stop', host, 'agent')));
+    await this.#moveDatabaseClock();
     await moveClocks(this.#folder, this.month * DAYS_PER_MONTH);
     await Promise.all(this.hosts.map((host) => this.cluster.script('start', host, 'agent')));
     const image = async () =>
@@ -125,6 +129,7 @@ export class Site {
       return found?.digest === digest || (found?.newDigest === digest && found.state === 'skipped');
     };
     await waitFor(`the update of month ${this.month}`, hasTried, WAIT_MS);
+    console.log(`month ${this.month}, ${this.orders.length} orders, ${this.smtp.mails.length} e-mails`);
     await this.idle();
     await waitFor('an order', () => this.order(), WAIT_MS);
     return image();
@@ -134,6 +139,11 @@ export class Site {
     const isIdle = async () =>
       (await this.json<{ state: string }[]>('op ls')).every(({ state }) => state !== 'running');
     await waitFor('all operations to end', isIdle, WAIT_MS);
+  }
+
+  /** Shoal does not believe a server whose time is more than a day off. */
+  async #moveDatabaseClock(): Promise<void> {
+    for (const host of this.hosts) await this.run(movePostgresClock('shop-db-', this.month * DAYS_PER_MONTH), host);
   }
 
   /** The certificate is from the future for curl, which keeps the real time. */
