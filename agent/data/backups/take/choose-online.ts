@@ -40,7 +40,9 @@ async function onlineServerOf(run: BackupRun, { database }: PlannedVolume, set: 
   if (database?.engine !== 'postgres') return undefined;
   const { deps, step } = run;
   const isRunning = () =>
-    deps.view.containersOf(database.stack, database.name).some((each) => isReachable(each) && each.phase === 'running');
+    deps.view
+      .containersOf(database.stack, database.name)
+      .some((each) => isReachable(each) && ['starting', 'running'].includes(each.phase));
   const isSettled = () => !isRunning() || serverOf(deps, database, step.actor) !== undefined;
   await deps.volumeHost.waitUntil(isSettled, READY_WAIT_MS, step.signal);
   if (!isRunning()) return undefined;

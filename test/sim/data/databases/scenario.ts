@@ -57,7 +57,7 @@ export class Databases {
         JSON.stringify(request).includes(this.failingVolume);
       const health = { command: ['true'], intervalMs: 500, timeoutMs: 500, retries: 3, startPeriodMs: 0 };
       const engineId = await create(
-        { ...request, health, command: isFailing ? ['sh', '-c', 'exit 1'] : ['sleep', '100000'] },
+        { ...request, health, command: isFailing ? ['sh', '-c', 'exit 1'] : ['sleep', '100000000'] },
         signal,
       );
       if (request.network === 'none') this.#isolated.add(`${host.name} ${engineId}`);

@@ -1,5 +1,6 @@
 /** @module-tag long */
 import { expect, it } from 'vitest';
+import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import { createMeshRobot } from '../../../framework/mesh-robot.ts';
 import { restoresOf } from '../../data/backups/restore/scenario.ts';
@@ -42,7 +43,7 @@ const censusOf = ({ mesh, via }: Year) => ({
   blobs: Math.max(...mesh.running.map(({ layers }) => layers.list().length)),
   volumes: mesh.running.flatMap(({ engine }) => [...engine.volumes.keys()]).length,
   containers: mesh.running.flatMap(({ engine }) => engine.containers).length,
-  records: mesh.host(via).services.catalog.keys('' as never).length,
+  records: recordKinds.flatMap((kind) => mesh.host(via).services.catalog.keys(kind.name as never)).length,
 });
 
 async function hostIsOffFor40Days(year: Year): Promise<void> {
