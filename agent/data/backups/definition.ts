@@ -34,7 +34,7 @@ import { checkFormat, damaged, encodeEntry, entryReader } from './archive.ts';
 import { imageManifestsOf, ownImagesOf } from './core/coverage.ts';
 import type { BackupsDeps } from './deps.ts';
 import type { Places } from './places/place.ts';
-import { scheduleRecords } from './schedules/records.ts';
+import { scheduleRecords, updatePolicyRecords } from './schedules/records.ts';
 
 const KEPT_BYTES_MAX = 64 * 1024 ** 2;
 const READ_MS = 10 * 60_000;
@@ -43,7 +43,15 @@ const EMPTY: CatalogView = { get: () => undefined, list: () => [] };
 /** The keys of these kinds continue with the stack, and those of `appKinds` then with the app. */
 const appKinds = [appRecords, versionRecords, fileRecords];
 const dataKinds = [stackRecords, databaseRecords, secretRecords, secretVersionRecords, volumeRecords, copyRecords];
-const stackKinds = [chunkRecords, settingsRecords, gitStackRecords, routeRecords, linkRecords, scheduleRecords];
+const stackKinds = [
+  chunkRecords,
+  settingsRecords,
+  gitStackRecords,
+  routeRecords,
+  linkRecords,
+  scheduleRecords,
+  updatePolicyRecords,
+];
 const savedKinds: readonly AnyRecordKind[] = [...appKinds, ...dataKinds, ...stackKinds];
 
 const databaseKinds = [...appKinds, ...dataKinds];

@@ -6,7 +6,7 @@ import type { SavedServer } from './core/saved-server.ts';
 export async function withPinnedImage<T extends Partial<SavedServer>>(
   platform: Pick<AppsPlatform, 'images'>,
   { hasLostPin, ...database }: T,
-  { actor, signal }: Omit<Required<ImageUser>, 'stack'>,
+  { actor, signal }: Omit<ImageUser, 'stack'>,
 ): Promise<Omit<T, 'hasLostPin'>> {
   const { server } = database;
   if (server === undefined || !hasLostPin) return database;

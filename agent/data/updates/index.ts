@@ -11,13 +11,14 @@ import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { DRILLS_STEWARD_KEY } from '../backups/drills/records.ts';
 import { isDisposable } from '../backups/schedules/core/schedules.ts';
+import { updatePolicyRecords } from '../backups/schedules/records.ts';
 import type { UpdatesApi } from './api.ts';
 import { setPolicy, startUpdate } from './core/settings.ts';
 import { stackImagesOf } from './core/stack-images.ts';
 import type { UpdatesDeps, UpdatesModuleDeps } from './deps.ts';
 import { findUpdateProblems } from './problems.ts';
 import { describeUpdates, sourceFactsOf } from './read-images.ts';
-import { policyRecords, stateRecords } from './records.ts';
+import { stateRecords } from './records.ts';
 import { updateRoutes } from './routes.ts';
 import { defineUpdate } from './run-update.ts';
 import { watchImages } from './watch-images.ts';
@@ -25,7 +26,7 @@ import { watchImages } from './watch-images.ts';
 const ofStack = {
   resource: ({ stack }: { readonly stack: string }) => ({ type: 'stack', stack }) as const,
   stewardKey: () => DRILLS_STEWARD_KEY,
-  references: ({ stack }: { readonly stack: string }) => [stackRecords.key(stack), policyRecords.key(stack)],
+  references: ({ stack }: { readonly stack: string }) => [stackRecords.key(stack), updatePolicyRecords.key(stack)],
 };
 
 const commands = [
@@ -54,7 +55,7 @@ const commands = [
 ];
 
 export const updatesModule = {
-  records: [policyRecords, stateRecords],
+  records: [updatePolicyRecords, stateRecords],
   commands,
   routes: [updateRoutes],
   adds: { problemCheck, update: operationKind('update') },

@@ -7,7 +7,6 @@ import { hashHex } from '../../foundation/lib/core/hash.ts';
 import { msOf } from '../backups/schedules/core/schedules.ts';
 import { stackIn } from '../backups/schedules/records.ts';
 import { statusOf, waitingUsesOf, watchedOf } from './core/choose-images.ts';
-import { FAILURES_BEFORE_PROBLEM } from './core/progress.ts';
 import { DAY_MS } from './core/settings.ts';
 import type { StackImages } from './core/stack-images.ts';
 import type { UpdatesDeps } from './deps.ts';
@@ -60,7 +59,7 @@ function findBlocked(images: StackImages): Finding | undefined {
   for (const use of uses.filter(({ isFollowed, hold }) => isFollowed && hold === undefined)) {
     const { image } = use;
     const { failure, tooYoungSince } = watchedOf(images, use) ?? {};
-    if (failure && failure.count >= FAILURES_BEFORE_PROBLEM)
+    if (failure?.isProblem)
       return {
         ...common,
         evidence: msg('updates.lookup-failed', { image, reason: fromDetail(failure) }),

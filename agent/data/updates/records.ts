@@ -1,16 +1,11 @@
-import Type from 'typebox';
-import { UpdatePolicy, UpdateState } from '../../../protocol/schemas/data/update.ts';
-import { Timestamp } from '../../../protocol/schemas/foundation/common.ts';
+import { UpdateState } from '../../../protocol/schemas/data/update.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
-const perStack = { isPerStack: true, path: (stack: string) => stack, topics: ['apps'] } as const;
-
-/** Only users write these, so that the watcher's progress never competes with an edit. */
-export const policyRecords = defineRecordKind({
-  ...perStack,
-  name: 'updatepolicies',
-  schema: Type.Object({ stackCreatedAt: Timestamp, updatedAt: Timestamp, chosen: UpdatePolicy }),
+/** The watcher and the operations write these, on one steward. What users choose is in `updatePolicyRecords`. */
+export const stateRecords = defineRecordKind({
+  name: 'updatestates',
+  schema: UpdateState,
+  isPerStack: true,
+  path: (stack: string) => stack,
+  topics: ['apps'],
 });
-
-/** The watcher and the operations write these, on one steward. */
-export const stateRecords = defineRecordKind({ ...perStack, name: 'updatestates', schema: UpdateState });

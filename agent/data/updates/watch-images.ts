@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../protocol/errors.ts';
+import { isOutageOf, ShoalError } from '../../../protocol/errors.ts';
 import { upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { UpdateState } from '../../../protocol/schemas/data/update.ts';
@@ -15,14 +15,14 @@ import { resolveImage } from '../../workloads/apps/routes/resolve-image.ts';
 import { updateOperation } from '../backups/drills/core/decisions.ts';
 import { DRILLS_STEWARD_KEY } from '../backups/drills/records.ts';
 import { isDisposable, msOf } from '../backups/schedules/core/schedules.ts';
-import { stackIn } from '../backups/schedules/records.ts';
+import { stackIn, updatePolicyRecords } from '../backups/schedules/records.ts';
 import { nextUpdateMs } from './core/choose-images.ts';
 import { type Lookup, nextLookupMs, watchedImagesOf, withLookups, withRunning } from './core/progress.ts';
 import { runningAppsOf, type StackImages, upstreamImagesOf } from './core/stack-images.ts';
 import { updateActorOf } from './core/trial.ts';
 import type { UpdatesDeps } from './deps.ts';
 import { runningUpdateOf } from './read-images.ts';
-import { policyRecords, stateRecords } from './records.ts';
+import { stateRecords } from './records.ts';
 
 // Looks up the tags of each stack, and starts the updates that are due.
 //
@@ -41,6 +41,7 @@ async function lookUp({ records, platform }: UpdatesDeps, stack: string, image: 
     const found = await resolveImage(platform, image, '/image', {
       actor: updateActorOf(records, stack),
       stack,
+      mustBeCurrent: true,
       signal,
     });
     // The name now stands for an image in the mesh or in Docker's own store.
@@ -48,7 +49,7 @@ async function lookUp({ records, platform }: UpdatesDeps, stack: string, image: 
     return isUpstream ? { image, digest: found.digest } : { image, failure: msg('updates.not-upstream', { image }) };
   } catch (error) {
     if (!(error instanceof ShoalError) || signal.aborted) throw error;
-    return { image, failure: error.codedMessage };
+    return { image, failure: error.codedMessage, isOutage: isOutageOf('external', error) };
   }
 }
 
@@ -70,7 +71,7 @@ export async function lookUpTags(deps: UpdatesDeps, stack: string, signal: Abort
 /** Returns the writes that delete the records of a stack that is gone, or of an earlier one with its name. */
 function orphanDeletions({ records }: UpdatesDeps, stack: string): Write[] {
   const createdAt = readStack(records, stack)?.createdAt;
-  return [policyRecords.key(stack), stateRecords.key(stack)].flatMap((key) => {
+  return [updatePolicyRecords.key(stack), stateRecords.key(stack)].flatMap((key) => {
     const record = records.get<{ readonly stackCreatedAt: string }>(key);
     return record && record.stackCreatedAt !== createdAt ? { key, value: undefined } : [];
   });
@@ -85,7 +86,7 @@ const isChanging = ({ records }: UpdatesDeps, stack: string): boolean =>
 
 export function watchImages(deps: UpdatesDeps): void {
   const { controllers, catalog, records, runningOperations, steward, commands, clock } = deps;
-  const kinds = [stackRecords, policyRecords, stateRecords];
+  const kinds = [stackRecords, updatePolicyRecords, stateRecords];
   /** The teams that have a lookup under way. Undefined stands for the mesh admins. */
   const lookingUp = new Set<string | undefined>();
 

@@ -49,6 +49,7 @@ interface Lookup {
   /** The digest or the tag. */
   readonly reference: string;
   readonly actor: Actor;
+  readonly mustBeCurrent: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -69,11 +70,11 @@ export class ImageResolver {
       });
     }
     const { images, upstreams, records } = this.#deps;
-    const { signal } = user;
+    const { signal, mustBeCurrent = false } = user;
     const name = this.#withoutOwnHost(parsed.name);
     const actor = actingIn(isBeyondPreview(user.stack, name, records) ? anonymous : user.actor, user.stack, records);
     const reference = parsed.digest ?? parsed.tag ?? DEFAULT_TAG;
-    const lookup = { image, parsed, name, reference, actor, signal };
+    const lookup = { image, parsed, name, reference, actor, mustBeCurrent, signal };
     if (upstreamOf(name) !== undefined) return this.#outsideMesh(lookup);
     const isExplicit = name !== parsed.name;
     const isOwn = isOwnName(actor, name, records);
@@ -96,7 +97,7 @@ export class ImageResolver {
     try {
       return await this.#upstream(lookup);
     } catch (error) {
-      if (!canFallBack(error, fullName(name)) || parsed.digest !== undefined) throw error;
+      if (!canFallBack(error, fullName(name)) || parsed.digest !== undefined || lookup.mustBeCurrent) throw error;
       const written = `${parsed.name}:${reference}`;
       // Host records list new images with a delay, so also ask this host's engine about an image that was just built or loaded.
       if (canBeLocal && (this.#isOnEngine(written) || (await this.#deps.isOnOwnEngine(written, signal))))
@@ -114,12 +115,14 @@ export class ImageResolver {
       : msg('images.not-in-mesh', { image, reason });
   }
 
-  async #upstream({ image, name, reference, actor, signal }: Lookup): Promise<ResolvedImage> {
+  async #upstream({ image, name, reference, actor, mustBeCurrent, signal }: Lookup): Promise<ResolvedImage> {
     const { upstreams, records } = this.#deps;
     const repository = fullName(name);
     const cached = repositoryFor(actor, repository, records);
     const isAllowed = isRepository(cached) && mayPull(actor, cached, records);
-    const found = isAllowed ? await upstreams.resolve(cached, reference, signal) : undefined;
+    const found = isAllowed
+      ? await upstreams.resolve(cached, reference, signal, mustBeCurrent ? 'current' : 'any')
+      : undefined;
     if (found !== undefined) return this.#resolved(found.record, signal);
     const host = upstreamOf(repository)?.host ?? '';
     throw notFound(msg('images.not-in-upstream', { image, host, repository, reference }));

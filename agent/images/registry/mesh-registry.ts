@@ -370,7 +370,7 @@ export class MeshRegistry implements RegistryBackend {
       await swarm.download({ repository, digest, sizeBytes, holder }, AbortSignal.any([signal, timeout.signal])).done;
     } catch (error) {
       if (!isNotFound(error)) throw error;
-      const again = await upstreams.resolve(repository, digest, signal, true);
+      const again = await upstreams.resolve(repository, digest, signal, 'refetch');
       if (again === undefined) throw error;
       if (localIndex.sizeOf(digest) !== undefined) return;
       await swarm.download({ repository, digest, sizeBytes, holder: again.holder }, signal).done;

@@ -15,12 +15,21 @@ const Reference = Type.String({ minLength: 1, maxLength: 160 });
 const ReferenceRecords = Type.Optional(Type.Array(CatalogRecordSchema, { maxItems: 2 }));
 
 /** Asks a repository's steward to resolve a tag or digest to a manifest. */
+/**
+ * What a lookup must get from the upstream registry.
+ *
+ * - `any`: nothing. While the registry is down, the last known digest will do.
+ * - `current`: the digest that the tag names now.
+ * - `refetch`: the manifest, even if the catalog has its record, because no member can provide its content.
+ */
+const Need = Type.Enum(['any', 'current', 'refetch']);
+export type Need = Type.Static<typeof Need>;
+
 export const resolveCall = defineCall('images.resolve', {
   request: Type.Object({
     repository: RepositoryName,
     reference: Reference,
-    /** Fetch the manifest from the upstream again, because no member can provide its content. */
-    refetch: Type.Boolean(),
+    need: Need,
     known: ReferenceRecords,
   }),
   response: Type.Object({ record: Type.Union([ManifestRecord, Type.Null()]), known: ReferenceRecords }),

@@ -24,6 +24,7 @@ import { readManifest } from './read-manifest.ts';
 import { repositoryRecords } from './records.ts';
 import {
   mergeReferenceRecords,
+  type Need,
   type ReferenceRecordsDeps,
   referenceRecords,
   resolveCall,
@@ -75,12 +76,12 @@ export class UpstreamImages {
 
   constructor(deps: UpstreamImagesDeps) {
     this.#deps = deps;
-    deps.calls.serve(resolveCall, async ({ repository, reference, refetch, known }, { signal }) => {
+    deps.calls.serve(resolveCall, async ({ repository, reference, need, known }, { signal }) => {
       await mergeReferenceRecords(deps, known);
       const record =
         upstreamOf(repository) === undefined
           ? this.#known(repository, reference)
-          : await this.#resolveCached(repository, reference, refetch, signal);
+          : await this.#resolveCached(repository, reference, need, signal);
       return { record: record ?? null, known: referenceRecords(deps, repository, reference) };
     });
   }
@@ -88,17 +89,16 @@ export class UpstreamImages {
   /**
    * Resolves a tag or digest of an upstream repository. Returns undefined if the upstream does not have it.
    *
-   * @param refetch fetch the manifest even if the catalog has its record, because its content was lost
-   * @throws ShoalError upstream-denied, or upstream-unavailable if the mesh has not resolved the reference before
+   * @throws ShoalError upstream-denied, or upstream-unavailable unless an earlier answer meets the need
    */
   async resolve(
     repository: string,
     reference: string,
     signal: AbortSignal,
-    refetch = false,
+    need: Need = 'any',
   ): Promise<{ readonly record: ManifestRecord; readonly holder: ManifestRecord['pushedTo'] } | undefined> {
     const { peers, images, log } = this.#deps;
-    const known = isDigest(reference) && !refetch ? images.manifest(repository, reference) : undefined;
+    const known = isDigest(reference) && need !== 'refetch' ? images.manifest(repository, reference) : undefined;
     if (known !== undefined) return { record: known, holder: known.pushedTo };
     // The catalog may have a newer digest than a cached lookup.
     const found = (record: ManifestRecord | undefined, holder: HostId) =>
@@ -111,7 +111,7 @@ export class UpstreamImages {
       if (steward === undefined) break;
       asked.push(steward);
       try {
-        const request = { repository, reference, refetch, known: referenceRecords(this.#deps, repository, reference) };
+        const request = { repository, reference, need, known: referenceRecords(this.#deps, repository, reference) };
         const reply = await this.#askSteward(steward, request, signal);
         await mergeReferenceRecords(this.#deps, reply.known);
         return found(reply.record ?? undefined, steward);
@@ -121,7 +121,7 @@ export class UpstreamImages {
         log.debug({ steward, repository, error }, 'the steward of the repository did not respond');
       }
     }
-    return found(await this.#resolveCached(repository, reference, refetch, signal), peers.hostId);
+    return found(await this.#resolveCached(repository, reference, need, signal), peers.hostId);
   }
 
   /**
@@ -135,7 +135,8 @@ export class UpstreamImages {
     const steward = stewardOf(repositoryRecords.key(repository), peers.alive()) ?? peers.hostId;
     try {
       const options = { timeoutMs: QUICK_CALL_MS, signal };
-      const { known } = await calls.call(steward, resolveCall, { repository, reference, refetch: false }, options);
+      const request = { repository, reference, need: 'any' } as const;
+      const { known } = await calls.call(steward, resolveCall, request, options);
       await mergeReferenceRecords(this.#deps, known);
     } catch (error) {
       if (!(error instanceof ShoalError) || signal.aborted) throw error;
@@ -183,16 +184,16 @@ export class UpstreamImages {
   #resolveCached(
     repository: string,
     reference: string,
-    refetch: boolean,
+    need: Need,
     signal: AbortSignal,
   ): Promise<ManifestRecord | undefined> {
     const { clock } = this.#deps;
-    const key = `${repository} ${reference}`;
+    const key = `${repository} ${reference} ${need === 'current'}`;
     const known = this.#resolved.get(key);
-    if (known !== undefined && !refetch && known.untilMs > clock.monotonicMs()) return known.record;
+    if (known !== undefined && need !== 'refetch' && known.untilMs > clock.monotonicMs()) return known.record;
     this.#evictExpired();
     // The caller's signal is not passed on, because other callers may share this request. The upstream client has its own timeout.
-    const record = this.#resolveUpstream(repository, reference, refetch);
+    const record = this.#resolveUpstream(repository, reference, need);
     const entry = { record, untilMs: Number.POSITIVE_INFINITY };
     this.#resolved.delete(key);
     this.#resolved.set(key, entry);
@@ -214,11 +215,11 @@ export class UpstreamImages {
     }
   }
 
-  async #resolveUpstream(repository: string, reference: string, refetch: boolean): Promise<ManifestRecord | undefined> {
+  async #resolveUpstream(repository: string, reference: string, need: Need): Promise<ManifestRecord | undefined> {
     const { clock, log } = this.#deps;
     const host = registryOf(repository);
-    const last = refetch ? undefined : this.#known(repository, reference);
-    if (last === undefined) return this.#lookUp(repository, reference, refetch);
+    const last = need === 'any' ? this.#known(repository, reference) : undefined;
+    if (last === undefined) return this.#lookUp(repository, reference, need);
     if ((this.#downUntilMs.get(host) ?? 0) > clock.monotonicMs()) return last;
     const late = Promise.withResolvers<ManifestRecord>();
     const cancel = clock.after(KNOWN_TAG_MS, () => {
@@ -227,13 +228,13 @@ export class UpstreamImages {
       late.resolve(last);
     });
     // A late lookup continues, so that the tag is current for the next pull.
-    return Promise.race([this.#lookUp(repository, reference, refetch, cancel), late.promise]).finally(cancel);
+    return Promise.race([this.#lookUp(repository, reference, need, cancel), late.promise]).finally(cancel);
   }
 
   async #lookUp(
     repository: string,
     reference: string,
-    refetch: boolean,
+    need: Need,
     onDigest?: () => void,
   ): Promise<ManifestRecord | undefined> {
     const { images } = this.#deps;
@@ -242,7 +243,7 @@ export class UpstreamImages {
       onDigest?.();
       const known = images.manifest(repository, digest);
       const tag = isDigest(reference) ? undefined : reference;
-      if (known !== undefined && !refetch) {
+      if (known !== undefined && need !== 'refetch') {
         if (tag !== undefined) await this.#recordTag(known, tag);
         return known;
       }
@@ -250,7 +251,7 @@ export class UpstreamImages {
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
       if (error.code === 'not-found') return undefined;
-      if (!isOutageOf('external', error) || isDigest(reference)) throw error;
+      if (!isOutageOf('external', error) || isDigest(reference) || need === 'current') throw error;
       return await this.#lastKnown(repository, reference, error);
     }
   }

@@ -57,6 +57,8 @@ export interface ImageUser {
   readonly actor: Actor;
   /** The stack that will run the image. Its team decides which repositories and upstream logins apply. */
   readonly stack?: string;
+  /** Fails while the upstream registry is down, instead of using the last known digest or an image in Docker's own store. */
+  readonly mustBeCurrent?: boolean;
   readonly signal: AbortSignal;
 }
 

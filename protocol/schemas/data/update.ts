@@ -86,7 +86,9 @@ export const WatchedImage = Type.Object({
   /** Since when each digest has been replaced before it was old enough. */
   tooYoungSince: Type.Optional(Timestamp),
   /** Why the latest lookups have failed, and how many in a row. */
-  failure: Type.Optional(Type.Object({ ...detailOf(256).properties, count: Type.Integer() })),
+  failure: Type.Optional(
+    Type.Object({ ...detailOf(256).properties, count: Type.Integer(), isProblem: Type.Boolean() }),
+  ),
 });
 export type WatchedImage = Type.Static<typeof WatchedImage>;
 

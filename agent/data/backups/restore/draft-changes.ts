@@ -21,7 +21,7 @@ import { localContext } from '../../../workloads/apps/local-decisions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { liveSecrets } from '../../../workloads/secrets/core/usage.ts';
 import { appSettingsOf } from '../../forks/core/app-settings.ts';
-import { scheduleCommandsOf } from '../schedules/core/schedules.ts';
+import { scheduleCommandsOf, updatePolicyCommandsOf } from '../schedules/core/schedules.ts';
 import type { RestoreChanges } from './core/changes.ts';
 import { activationWrites, switchWrites } from './core/changes.ts';
 import {
@@ -45,7 +45,7 @@ import { keptVariablesOf } from './plan-definition.ts';
  * - Each command is tried on the draft, after those that it depends on. One that is refused is left out, and becomes an error of the plan.
  * - An app that gets another definition is undeployed by the switch, so its newer code never runs on the restored data.
  * - A secret of another stack, such as that of a linked database's server, is set only if it is missing, because other apps may use it.
- * - An uploaded file is untrusted, so the backup commands and the schedule in it are ignored.
+ * - An uploaded file is untrusted, so the backup commands, the schedule and the update settings in it are ignored.
  */
 
 export interface DraftedChanges {
@@ -115,6 +115,7 @@ export function settingsOf({ deps, stack, saved, context, definition, databases 
     ...byHand.flatMap((app) => savedRoutesOf(old, records, stack, app)),
     ...appSettingsOf({ saved: old, current: records }, stack, stack, [...declared, ...byHand]),
     ...(backup.cause === 'upload' ? [] : scheduleCommandsOf(old, records, stack, context.actor)),
+    ...(backup.cause === 'upload' ? [] : updatePolicyCommandsOf(old, records, stack)),
   ];
 }
 

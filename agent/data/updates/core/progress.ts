@@ -19,10 +19,15 @@ const FORMER_LISTED = 8;
 /** How many skipped digests keep their whole reason. */
 const DETAILED_LISTED = 8;
 /** One failed request, or one lost host, is not worth an alert. */
-export const FAILURES_BEFORE_PROBLEM = 3;
+const FAILURES_BEFORE_PROBLEM = 3;
+/** Nor is a registry that is down for a few hours. With the default interval, this many failures take two days. */
+const OUTAGES_BEFORE_PROBLEM = 5;
 
 /** What a registry has answered for one image. */
-export type Lookup = { readonly image: string } & ({ readonly digest: string } | { readonly failure: Message });
+export type Lookup = { readonly image: string } & (
+  | { readonly digest: string }
+  | { readonly failure: Message; readonly isOutage?: boolean }
+);
 
 /** Lists the images to look up. Those that have opted in come first. */
 export function watchedImagesOf({ uses }: StackImages): string[] {
@@ -40,7 +45,8 @@ export function nextLookupMs(images: StackImages): number {
   const entries = followed.map((use) => watchedOf(images, use));
   if (entries.includes(undefined)) return 0;
   const isRetried = entries.some((each) => each?.failure && each.failure.count < FAILURES_BEFORE_PROBLEM);
-  return lastMs + (isRetried ? HOUR_MS : settings.intervalMs);
+  if (isRetried) return lastMs + HOUR_MS;
+  return lastMs + Math.min(settings.intervalMs, entries.some((each) => each?.failure) ? DAY_MS : Infinity);
 }
 
 function withLookup(images: StackImages, lookup: Lookup, nowMs: number): WatchedImage {
@@ -49,7 +55,9 @@ function withLookup(images: StackImages, lookup: Lookup, nowMs: number): Watched
   const { latest } = before;
   if ('failure' in lookup) {
     const count = (failure?.count ?? 0) + 1;
-    return { ...before, ...(tooYoungSince && { tooYoungSince }), failure: { ...toDetail(lookup.failure, 256), count } };
+    const isProblem = count >= (lookup.isOutage ? OUTAGES_BEFORE_PROBLEM : FAILURES_BEFORE_PROBLEM);
+    const detail = toDetail(lookup.failure, 256);
+    return { ...before, ...(tooYoungSince && { tooYoungSince }), failure: { ...detail, count, isProblem } };
   }
   const isSame = latest?.digest === lookup.digest;
   const isYoung =

@@ -17,8 +17,8 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { noSuchStack, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { copyNameOf, updateOperation } from '../../backups/drills/core/decisions.ts';
-import { isDisposable, scheduleOf } from '../../backups/schedules/core/schedules.ts';
-import { policyRecords } from '../records.ts';
+import { isDisposable, scheduleOf, updatePolicyOf } from '../../backups/schedules/core/schedules.ts';
+import { updatePolicyRecords } from '../../backups/schedules/records.ts';
 
 export const DAY_MS = 86_400_000;
 
@@ -33,17 +33,11 @@ const DEFAULTS: UpdateSettings = {
   allowMissing: false,
 };
 
-/** Returns what users have chosen for a stack. A later stack with the same name inherits nothing. */
-export function policyOf(view: CatalogView, stack: string) {
-  const record = view.get(policyRecords.key(stack));
-  return record?.stackCreatedAt === readStack(view, stack)?.createdAt ? record : undefined;
-}
-
 /** A user's choice wins over the files. What a fork of the stack needs in a drill, it also needs in a trial. */
 export function settingsOf(view: CatalogView, stack: string, declared: DeclaredUpdates): UpdateSettings {
   const { secrets = [], allowMissing = false } = scheduleOf(view, stack).drill ?? {};
   const { containers: _, ...inFiles } = declared;
-  const { isEnabled: __, apps: ___, ...chosen } = policyOf(view, stack)?.chosen ?? {};
+  const { isEnabled: __, apps: ___, ...chosen } = updatePolicyOf(view, stack)?.chosen ?? {};
   return { ...DEFAULTS, secrets, allowMissing, ...inFiles, ...chosen };
 }
 
@@ -89,7 +83,7 @@ function refusePolicy({ window = ALWAYS, timeZone = 'UTC', isEnabled, apps }: Up
 /** Changes the given settings of a stack. Null removes a choice, so that the files or the default apply again. */
 export function setPolicy(command: CommandOf<'updates.set'>, view: CatalogView, context: DecideContext): Verdict {
   const { kind: _, stack, reset, ...change } = command;
-  const before = reset ? {} : policyOf(view, stack)?.chosen;
+  const before = reset ? {} : updatePolicyOf(view, stack)?.chosen;
   const chosen: UpdatePolicy = Object.fromEntries(
     Object.entries({ ...before, ...change }).filter(([, value]) => value !== null && value !== undefined),
   );
@@ -99,7 +93,7 @@ export function setPolicy(command: CommandOf<'updates.set'>, view: CatalogView, 
   // An empty choice is stored too, so that it wins over an earlier one from the other side of a partition.
   return accept(
     {},
-    { key: policyRecords.key(stack), value: { stackCreatedAt, updatedAt: timestamp(context), chosen } },
+    { key: updatePolicyRecords.key(stack), value: { stackCreatedAt, updatedAt: timestamp(context), chosen } },
   );
 }
 

@@ -14,8 +14,9 @@ import { listDatabases, readDatabase } from '../../../storage/volumes/core/datab
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { knownVersions, readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
+import { updatePolicyOf } from '../../backups/schedules/core/schedules.ts';
 import { stateRecords } from '../records.ts';
-import { isFollowed, policyOf, settingsOf } from './settings.ts';
+import { isFollowed, settingsOf } from './settings.ts';
 
 // Finds the containers of a stack that run an image of an upstream registry, and what keeps each from being updated.
 //
@@ -114,7 +115,7 @@ function stateOf(view: CatalogView, stack: string): UpdateState {
 
 export function stackImagesOf(view: CatalogView, stack: string, source: SourceFacts): StackImages {
   const { declared } = source;
-  const { chosen = {}, updatedAt } = policyOf(view, stack) ?? {};
+  const { chosen = {}, updatedAt } = updatePolicyOf(view, stack) ?? {};
   const uses = runningAppsOf(view, stack).flatMap((running) =>
     upstreamImagesOf(running.version).map((use) => ({
       ...use,

@@ -46,7 +46,7 @@ type KeptImage = Pin & { readonly image: string };
 export async function resolveSpec(
   platform: Pick<AppsPlatform, 'images'>,
   { spec, image }: { readonly spec?: VersionSpec; readonly image?: string },
-  user: Required<ImageUser>,
+  user: ImageUser & { readonly stack: string },
   kept?: Version,
 ): Promise<Pin & Pick<Version, 'extraImages' | 'extraPlatforms'>> {
   const pin = async (wanted: string | undefined, pointer: string, old: KeptImage | undefined): Promise<Pin> => {

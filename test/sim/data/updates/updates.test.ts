@@ -7,6 +7,7 @@ import { putCommand, webhookChannel } from '../../../framework/put-command.ts';
 import { deployed } from '../../framework/agent-scenario.ts';
 import { DAY_MS, passDays } from '../../framework/passing-time.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
+import { restoresOf } from '../backups/restore/scenario.ts';
 import { Databases } from '../databases/scenario.ts';
 import { filesOf } from '../forks/fork-scenario.ts';
 import { CHECKED, IMAGE, type Shop, TAG_CACHE_MS, WEB, withShop } from './shop-scenario.ts';
@@ -293,6 +294,26 @@ it("looks up a private image with its team's login, and reports a login that no 
     expect([await shop.update(), shop.hub.running('shop/web')]).toEqual([undefined, ['v2']]);
   }));
 
+it('deploys no digest that a registry cannot confirm, and reports an outage that lasts for days', () =>
+  withShop({}, async (shop) => {
+    const { mesh } = shop;
+    await shop.set({ isEnabled: true, minAgeMs: 1.5 * DAY_MS });
+    shop.publish('v2');
+    await passDays(mesh, 1.1, 1.1, 8_000);
+    mesh.upstream.setDown(DOCKER_HUB_URL, true);
+    await passDays(mesh, 1, 0.2, 8_000);
+    const { images = [] } = shop.platform().updates.of('shop') ?? {};
+    expect([images.map(({ state }) => state), shop.problems()]).toEqual([['unknown'], []]);
+    await passDays(mesh, 5, 1, 8_000);
+    expect([evidenceOf(shop), shop.hub.everRan('shop/web')]).toEqual([
+      [expect.stringContaining('cannot be looked up')],
+      ['v1'],
+    ]);
+    mesh.upstream.setDown(DOCKER_HUB_URL, false);
+    await passDaysWithUpdates(mesh, 1.1);
+    expect([shop.problems(), shop.hub.running('shop/web')]).toEqual([[], ['v2']]);
+  }));
+
 it('reports a tag that always moves before the minimum age', () =>
   withShop({}, async (shop) => {
     await shop.set({ isEnabled: true, minAgeMs: 7 * DAY_MS });
@@ -318,4 +339,17 @@ it('deploys nothing if the stack changes during the trial, and forgets a removed
     await mesh.advance(3_000);
     const { catalog } = mesh.host(1).services;
     expect(['updatepolicies/', 'updatestates/'].flatMap((prefix) => catalog.keys(prefix as never))).toEqual([]);
+  }));
+
+it('keeps updates off when a removed stack is restored, although its file opts in', () =>
+  withShop({ services: { web: `${WEB}, pull_policy: daily` } }, async (shop) => {
+    const restores = restoresOf(shop.mesh, 'shop');
+    await shop.set({ isEnabled: false });
+    const backup = await restores.backUp();
+    await deployed(shop.mesh, 1, { kind: 'stack.delete', stack: 'shop', volumes: true });
+    await restores.restore({ backup });
+    expect(shop.status()).toMatchObject({ isEnabled: false, chosen: { healthyForMs: 5_000 } });
+    await shop.set({ isEnabled: true });
+    await restores.restore({ backup });
+    expect(shop.status().isEnabled).toBe(true);
   }));

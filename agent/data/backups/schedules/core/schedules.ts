@@ -32,7 +32,7 @@ import { forkOf, noSuchStack, previewParentOf, readStack } from '../../../../wor
 import { isStackStopped, stopChangedMs } from '../../../../workloads/apps/core/stopped-stacks.ts';
 import { isOffSite } from '../../core/places.ts';
 import { targetRecords } from '../../places/records.ts';
-import { meshScheduleRecord, scheduleKeyOf, scheduleRecords } from '../records.ts';
+import { meshScheduleRecord, scheduleKeyOf, scheduleRecords, updatePolicyRecords } from '../records.ts';
 
 const HOUR_MS = 3_600_000;
 /** Default backups are spread over 02:00 to 05:00 UTC. */
@@ -78,6 +78,18 @@ export function scheduleCommandsOf(saved: CatalogView, view: CatalogView, stack:
   const { updatedAt: _, drillsOffAt: __, places: all = [], ...chosen } = record;
   const places = all.filter((place) => refusePlace(view, stack, place, actor) === undefined);
   return [{ kind: 'backup.schedule', ...chosen, stack, reset: true, ...(places.length > 0 && { places }) }];
+}
+
+/** Returns what users have chosen for the image updates of a stack. A later stack with the same name inherits nothing. */
+export function updatePolicyOf(view: CatalogView, stack: string) {
+  const record = view.get(updatePolicyRecords.key(stack));
+  return record?.stackCreatedAt === readStack(view, stack)?.createdAt ? record : undefined;
+}
+
+/** Returns the command that brings back the saved choices for image updates, unless the stack has its own. */
+export function updatePolicyCommandsOf(saved: CatalogView, view: CatalogView, stack: string): Command[] {
+  const { chosen } = updatePolicyOf(saved, stack) ?? {};
+  return chosen && !updatePolicyOf(view, stack) ? [{ kind: 'updates.set', stack, ...chosen }] : [];
 }
 
 /** Refuses a target that does not exist, or that the actor may not choose. */
