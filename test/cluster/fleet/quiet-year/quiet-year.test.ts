@@ -1,5 +1,5 @@
 /** @module-tag long */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Backup } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { HealthProblem } from '../../../../protocol/schemas/health/health-problem.ts';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
@@ -24,6 +24,15 @@ const ordersBeforeMonth = new Map<number, number[]>();
 beforeAll(async () => {
   site = await Site.open(cleanup);
 }, 2 * WAIT_MS);
+
+let hasFailed = false;
+beforeEach(({ skip, onTestFailed }) => {
+  skip(hasFailed, 'an earlier step has failed');
+  onTestFailed(async () => {
+    hasFailed = true;
+    console.log((await site.shell.attempt('shoal status; shoal op ls --all', site.hosts[0])).out);
+  });
+});
 
 afterAll(async () => {
   console.log(site?.smtp.mails.map(({ subject }) => subject).join('\n'));

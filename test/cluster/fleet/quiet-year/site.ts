@@ -117,13 +117,14 @@ export class Site {
   /** Publishes a version of Redis, restarts the agents a month later, and waits until they have done that month's work. */
   async passMonth(script: string): Promise<StackUpdates['images'][number] | undefined> {
     const digest = await publishVersion(this.#upstream, REDIS, script);
+    await this.idle();
     this.month += 1;
     await Promise.all(this.hosts.map((host) => this.cluster.script('stop', host, 'agent')));
     await this.#moveDatabaseClock();
     await moveClocks(this.#folder, this.month * DAYS_PER_MONTH);
     await Promise.all(this.hosts.map((host) => this.cluster.script('start', host, 'agent')));
     const image = async () =>
-      (await this.json<StackUpdates[]>('stack updates ls shop'))[0]?.images.find(({ app }) => app === 'carts');
+      (await this.json<StackUpdates>('stack updates ls shop')).images.find(({ app }) => app === 'carts');
     const hasTried = async () => {
       const found = await image();
       return found?.digest === digest || (found?.newDigest === digest && found.state === 'skipped');
