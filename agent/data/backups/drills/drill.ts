@@ -21,7 +21,7 @@ import type { RestoresApi } from '../restore/api.ts';
 import { drillActorOf, forgetCopy, removeCopy, startCopy } from '../restore/temporary-fork.ts';
 import { schedulesUsing } from '../schedules/core/schedules.ts';
 import type { SchedulesDeps } from '../schedules/deps.ts';
-import { drillOperation, drillsInTurn, takingTurnsOf } from './core/decisions.ts';
+import { drillOperation, drillsInTurn, isBackupComing, takingTurnsOf } from './core/decisions.ts';
 import { canDrill, resultWrite } from './core/results.ts';
 import { DRILLS_STEWARD_KEY } from './records.ts';
 
@@ -36,11 +36,7 @@ const isOfWholeStack = ({ cause, only, deploy }: BackupRecord): boolean =>
   !['restore', 'fork', 'upload'].includes(cause) && !only && (cause !== 'release-command' || deploy !== undefined);
 
 /** Finds the backup that a drill proves. By default that is the latest one in the place where the schedule keeps them. */
-export function findBackupToProve(
-  view: CatalogView,
-  stack: string,
-  { backup, place }: DrillInput,
-): BackupRecord | undefined {
+function findBackupToProve(view: CatalogView, stack: string, { backup, place }: DrillInput): BackupRecord | undefined {
   const all = backupsOf(view, stack, drillActorOf(view, stack)).filter(
     (each) =>
       (place === undefined || each.places.includes(place)) &&
@@ -49,6 +45,10 @@ export function findBackupToProve(
   // Default backups in the mesh are often newer, and must not keep the off-site ones from being proven.
   return all.find(({ places }) => places.some((name) => isOffSite(name) && schedulesUsing(view, name))) ?? all[0];
 }
+
+/** Checks whether a due drill has nothing to prove yet, but soon will. */
+export const awaitsFirstBackup = (view: CatalogView, stack: string, nowMs: number): boolean =>
+  isBackupComing(view, stack, nowMs) && findBackupToProve(view, stack, {}) === undefined;
 
 /** Like `findBackupToProve`. @throws ShoalError not-found */
 export function backupToProve(view: CatalogView, stack: string, input: DrillInput): BackupRecord {

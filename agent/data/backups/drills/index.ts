@@ -12,9 +12,9 @@ import { operationKind } from '../../../foundation/operations/extension-points.t
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { drillAdmin } from '../restore/temporary-fork.ts';
 import { scheduleKeyOf, scheduleRecords, stackIn } from '../schedules/records.ts';
-import { hasCopy, isBackupComing, runningDrillsOf, sourceOfLeftover, startDrill } from './core/decisions.ts';
+import { hasCopy, runningDrillsOf, sourceOfLeftover, startDrill } from './core/decisions.ts';
 import { nextDrillMs } from './core/results.ts';
-import { backupToProve, type DrillsDeps, defineDrill, findBackupToProve } from './drill.ts';
+import { awaitsFirstBackup, backupToProve, type DrillsDeps, defineDrill } from './drill.ts';
 import { findFailedDrills, findMissedDrills } from './problems.ts';
 import { DRILLS_STEWARD_KEY, drillRecords } from './records.ts';
 
@@ -59,8 +59,7 @@ function runDrills({ controllers, catalog, records, runningOperations, commands,
       }
       const leftMs = nextDrillMs(records, stack) - clock.nowMs();
       if (leftMs > 0) return { requeueAfterMs: leftMs };
-      if (isBackupComing(records, stack, clock.nowMs()) && findBackupToProve(records, stack, {}) === undefined)
-        return { requeueAfterMs: FIRST_BACKUP_POLL_MS };
+      if (awaitsFirstBackup(records, stack, clock.nowMs())) return { requeueAfterMs: FIRST_BACKUP_POLL_MS };
       if (runningDrillsOf(records).every((drill) => drill.stack !== stack))
         await commands.run({ kind: 'drill.start', stack }, context);
     },

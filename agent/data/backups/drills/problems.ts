@@ -7,6 +7,7 @@ import { msOf } from '../schedules/core/schedules.ts';
 import { scheduleKeyOf, scheduleRecords, stackIn } from '../schedules/records.ts';
 import { runningDrillsOf, sourceOfLeftover } from './core/decisions.ts';
 import { canDrill, drillResultsOf, nextDrillMs } from './core/results.ts';
+import { awaitsFirstBackup } from './drill.ts';
 import { drillRecords } from './records.ts';
 
 /** Leaves time for the other drills that are due at the same tick. */
@@ -29,11 +30,11 @@ export function* findFailedDrills({ records }: CheckedState): Generator<Finding>
 export function* findMissedDrills({ records, nowMs }: Pick<CheckedState, 'records' | 'nowMs'>): Generator<Finding> {
   for (const stack of records.list(scheduleRecords.prefix()).map(({ key }) => stackIn(key))) {
     const dueMs = nextDrillMs(records, stack);
-    const turn = findStep(
-      runningDrillsOf(records).find((each) => each.stack === stack)?.steps ?? [],
-      'wait-for-drills',
-    );
-    if ((turn?.state === 'done' ? msOf(turn.since) : nowMs) - dueMs > MISSED_MS)
+    const drill = runningDrillsOf(records).find((each) => each.stack === stack);
+    const turn = findStep(drill?.steps ?? [], 'wait-for-drills');
+    // A drill that was due while the mesh was off is in time if it starts when the mesh is back.
+    const waitedMs = (turn?.state === 'done' ? msOf(turn.since) : nowMs) - Math.max(dueMs, msOf(drill?.createdAt));
+    if (waitedMs > MISSED_MS && !awaitsFirstBackup(records, stack, nowMs))
       yield { kind: 'drill.missed', stack, message: msg('drills.missed', { stack, at: timestamp({ nowMs: dueMs }) }) };
   }
 }

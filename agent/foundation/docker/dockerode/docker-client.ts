@@ -42,7 +42,7 @@ export class DockerClient {
     return Version;
   }
 
-  info(signal: AbortSignal): Promise<{ DockerRootDir: string; SecurityOptions?: string[] | null }> {
+  info(signal: AbortSignal): Promise<{ DockerRootDir: string; SystemTime: string; SecurityOptions?: string[] | null }> {
     return this.read(signal, cancellable(this.docker.info.bind(this.docker)));
   }
 

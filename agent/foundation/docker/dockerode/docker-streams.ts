@@ -49,14 +49,11 @@ export class DockerStreams {
     }
   }
 
-  recentEvents(signal: AbortSignal): Promise<readonly EngineEvent[]> {
+  async recentEvents(signal: AbortSignal): Promise<readonly EngineEvent[]> {
+    // Docker keeps the stream open until its own clock has reached `until`.
+    const until = Date.parse((await this.#client.info(signal)).SystemTime) / 1_000;
     return this.#client.read(signal, async (abortSignal) => {
-      const stream = await this.#docker.getEvents({
-        filters: eventFilter,
-        since: 1,
-        until: Date.now() / 1_000,
-        abortSignal,
-      });
+      const stream = await this.#docker.getEvents({ filters: eventFilter, since: 1, until, abortSignal });
       const events: (EngineEvent | undefined)[] = [];
       for await (const line of jsonLines(stream as Readable)) events.push(engineEventOf(line));
       return events.filter((event) => event !== undefined);

@@ -130,7 +130,9 @@ export class Site {
       return found?.digest === digest || (found?.newDigest === digest && found.state === 'skipped');
     };
     await waitFor(`the update of month ${this.month}`, hasTried, WAIT_MS);
-    console.log(`month ${this.month}, ${this.orders.length} orders, ${this.smtp.mails.length} e-mails`);
+    console.log(
+      `month ${this.month}, ${this.orders.length} orders, e-mails: ${this.smtp.mails.map(({ subject }) => subject)}`,
+    );
     await this.idle();
     await waitFor('an order', () => this.order(), WAIT_MS);
     return image();

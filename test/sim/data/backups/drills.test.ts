@@ -109,6 +109,8 @@ it('waits for the first backup if both were missed', () =>
     const schedule = { expression: '0 3 * * *' };
     await site.schedule.set({ schedule, drill: { schedule } });
     mesh.clock.sleep(30 * HOUR_MS);
+    await site.hasCopy();
+    expect(site.problems()).not.toContain('drill.missed');
     await mesh.until('a result', () => site.schedule.get().drills.length > 0, 900_000);
     expect(site.schedule.get().drills.map(({ problem }) => problem)).toEqual([undefined]);
   }));
