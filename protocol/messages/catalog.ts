@@ -24,6 +24,8 @@ export const catalog = {
   'catalog.decrypt-failed': 'This host cannot decrypt the secret for {purpose}. Set the secret again.',
   'catalog.no-mesh-key': 'This host has no mesh key (mesh.key). Remove it from the mesh and join it again.',
   'catalog.no-steward': 'The command {kind} cannot be sent to a steward.',
+  'catalog.outdated-grants-nothing':
+    'This host has not reached another member for so long that it cannot tell who still has access, so it gives none. Reconnect it, or remove the hosts that are gone for good with: shoal host rm HOST --force',
   'catalog.was-away':
     'This host has been away for a long time, and first compares its catalog with another member. Try again in a minute, or use another host.',
   'catalog.not-synced': 'This member is still syncing its catalog. Try again shortly.',

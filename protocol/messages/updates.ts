@@ -5,6 +5,9 @@ export const updates = {
   'updates.interval-limited': 'Shoal looks up a tag at most once an hour, and at least every 90 days.',
   'updates.unchecked':
     'Without a health check or a check command, the trial of an update proves only that these apps start: {names}. Add a healthcheck, or x-shoal.updateCheck.',
+  'updates.cron-untried':
+    'A trial runs no cron jobs, so these get a new image that has never run: {names}. To prevent that, pin their image by its digest.',
+  'updates.out-of-range': 'It must be from {minimum} to {maximum}.',
   'updates.nothing-followed':
     'No app that has opted in runs a tag of an upstream registry, so nothing will be updated.',
   'updates.unknown-apps': 'The settings name apps that the stack does not have: {names}.',
@@ -17,7 +20,7 @@ export const updates = {
   'updates.apps-need-on':
     'A list of apps applies only if you also turn updates on, as with: shoal stack updates set --on',
   'updates.held-major':
-    'This is a database, and its tag can move to another major version. Use a tag that names the version, such as postgres:17.',
+    'This is a database, and its tag can move to another major version. Use a tag that names the version, such as postgres:17 or mariadb:11.8.',
   'updates.held-ha':
     'A highly available database is not updated. Turn that off first with: shoal db ha {database} --off',
   'updates.held-promoted':

@@ -4,6 +4,7 @@ export const wal = {
   'wal.off-version': 'The log archive needs PostgreSQL 13 or later, which can limit the log that waits on its disk.',
   'wal.off-backups': 'The log is not archived, because scheduled backups are off or leave out this database.',
   'wal.bad-response': 'The server sent an unexpected response instead of its write-ahead log.',
+  'wal.clock-off': "The server's clock is more than a day off. Correct the time on its host.",
   'wal.no-response': 'The server did not send its write-ahead log within {seconds} s.',
   'wal.behind': 'The server writes its log faster than it is archived.',
   'wal.failing-log': 'The latest commits of {database} are not archived, and would be lost with its host',

@@ -23,6 +23,7 @@ import { manifestRecords, tagRecords } from '../../images/registry/records.ts';
 import { deployedVersions } from '../../stacks/deploys/core/stack-data.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
 import { chunkRecords, settingsRecords } from '../../stacks/deploys/records.ts';
+import { updatePolicyRecords } from '../../stacks/deploys/update-records.ts';
 import { copyRecords, databaseRecords, volumeRecords } from '../../storage/volumes/records.ts';
 import { routeRecords } from '../../traffic/ingress/records.ts';
 import { linksOf } from '../../traffic/network/core/database-links.ts';
@@ -34,7 +35,7 @@ import { checkFormat, damaged, encodeEntry, entryReader } from './archive.ts';
 import { imageManifestsOf, ownImagesOf } from './core/coverage.ts';
 import type { BackupsDeps } from './deps.ts';
 import type { Places } from './places/place.ts';
-import { scheduleRecords, updatePolicyRecords } from './schedules/records.ts';
+import { scheduleRecords } from './schedules/records.ts';
 
 const KEPT_BYTES_MAX = 64 * 1024 ** 2;
 const READ_MS = 10 * 60_000;

@@ -6,19 +6,18 @@ import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
+import { updatePolicyRecords, updateStateRecords } from '../../stacks/deploys/update-records.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { DRILLS_STEWARD_KEY } from '../backups/drills/records.ts';
 import { isDisposable } from '../backups/schedules/core/schedules.ts';
-import { updatePolicyRecords } from '../backups/schedules/records.ts';
 import type { UpdatesApi } from './api.ts';
 import { setPolicy, startUpdate } from './core/settings.ts';
 import { stackImagesOf } from './core/stack-images.ts';
 import type { UpdatesDeps, UpdatesModuleDeps } from './deps.ts';
 import { findUpdateProblems } from './problems.ts';
 import { describeUpdates, sourceFactsOf } from './read-images.ts';
-import { stateRecords } from './records.ts';
 import { updateRoutes } from './routes.ts';
 import { defineUpdate } from './run-update.ts';
 import { watchImages } from './watch-images.ts';
@@ -55,7 +54,7 @@ const commands = [
 ];
 
 export const updatesModule = {
-  records: [updatePolicyRecords, stateRecords],
+  records: [updatePolicyRecords, updateStateRecords],
   commands,
   routes: [updateRoutes],
   adds: { problemCheck, update: operationKind('update') },

@@ -1,16 +1,17 @@
 import { shortDigestOf } from '../../../protocol/data/update-window.ts';
+import { findMessage } from '../../../protocol/messages/find-message.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import type { UpdateState } from '../../../protocol/schemas/data/update.ts';
 import { formatDuration } from '../../../protocol/units.ts';
 import type { Finding } from '../../foundation/hosts/extension-points.ts';
 import { hashHex } from '../../foundation/lib/core/hash.ts';
+import { updateStateRecords } from '../../stacks/deploys/update-records.ts';
 import { msOf } from '../backups/schedules/core/schedules.ts';
 import { stackIn } from '../backups/schedules/records.ts';
 import { statusOf, waitingUsesOf, watchedOf } from './core/choose-images.ts';
 import { DAY_MS } from './core/settings.ts';
 import type { StackImages } from './core/stack-images.ts';
 import type { UpdatesDeps } from './deps.ts';
-import { stateRecords } from './records.ts';
 
 /** How long a tag may move too often for any of its digests to reach the minimum age. */
 const TOO_YOUNG_MS = 30 * DAY_MS;
@@ -53,7 +54,9 @@ function findBlocked(images: StackImages): Finding | undefined {
       ...common,
       evidence: fromDetail(state.blocked),
       outcome: msg('updates.tried-again'),
-      advice: msg('updates.fix-blocked', { stack }),
+      ...(findMessage(fromDetail(state.blocked), 'updates.trial-cannot-run') && {
+        advice: msg('updates.fix-blocked', { stack }),
+      }),
       next: { operation: 'startUpdate', params: { stack }, body: {} },
     };
   for (const use of uses.filter(({ isFollowed, hold }) => isFollowed && hold === undefined)) {
@@ -83,7 +86,7 @@ const mayHaveProblem = ({ skipped, blocked, images }: UpdateState): boolean =>
 
 /** Finds the digests that have failed their trials, and the stacks whose updates cannot run. Both need an opt-in. */
 export function* findUpdateProblems(deps: UpdatesDeps): Generator<Finding> {
-  for (const { key, value } of deps.records.list(stateRecords.prefix())) {
+  for (const { key, value } of deps.records.list(updateStateRecords.prefix())) {
     if (!mayHaveProblem(value)) continue;
     const images = deps.imagesOf(stackIn(key));
     const blocked = findBlocked(images);

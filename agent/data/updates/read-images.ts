@@ -11,7 +11,13 @@ import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { updateOperation } from '../backups/drills/core/decisions.ts';
 import { nextUpdateMs, oldEnoughMs, statusOf, watchedOf, whyWaiting } from './core/choose-images.ts';
 import { IMAGES_MAX, watchedImagesOf } from './core/progress.ts';
-import { type ImageUse, runningAppsOf, type SourceFacts, type StackImages } from './core/stack-images.ts';
+import {
+  type ImageUse,
+  type RunningApp,
+  runningAppsOf,
+  type SourceFacts,
+  type StackImages,
+} from './core/stack-images.ts';
 import type { UpdatesDeps } from './deps.ts';
 
 const NO_SOURCE: SourceFacts = { declared: {}, promoted: [], pulled: [] };
@@ -50,17 +56,27 @@ export function sourceFactsOf(deps: StacksDeps, stack: string): SourceFacts {
 export const runningUpdateOf = ({ records }: Pick<UpdatesDeps, 'records'>, stack: string) =>
   [lockHolderOf(records, { stack, name: updateOperation.kind })].find(updateOperation.is);
 
-/** Lists the apps among some in which nothing but their start can be checked. */
-export function uncheckedAppsOf(
+const about = (names: readonly string[], describe: (names: string[]) => Message) =>
+  names.length === 0 ? [] : [describe([...new Set(names)])];
+
+/** Says for which of some apps a trial proves little or nothing. */
+export function trialWarningsOf(
   { records, view }: UpdatesDeps,
   { stack, settings }: StackImages,
-  names: readonly string[],
+  apps: readonly string[],
 ) {
-  if (settings.checks.length > 0) return [];
-  return runningAppsOf(records, stack).flatMap(({ app, version }) => {
-    const hasCheck = version.spec.health ?? view.containersOf(stack, app.name).find(({ health }) => health !== 'none');
-    return names.includes(app.name) && !hasCheck && !isJob(app) ? app.name : [];
-  });
+  const running = runningAppsOf(records, stack).filter(({ app }) => apps.includes(app.name));
+  const isChecked = ({ app, version }: RunningApp) =>
+    isJob(app) ||
+    version.spec.health !== undefined ||
+    settings.checks.some((check) => check.app === app.name) ||
+    view.containersOf(stack, app.name).some(({ health }) => health !== 'none');
+  const unchecked = running.filter((each) => !isChecked(each)).map(({ app }) => app.name);
+  const cronJobs = running.flatMap(({ app }) => (app.mode === 'cron' ? app.name : []));
+  return [
+    ...about(unchecked, (names) => msg('updates.unchecked', { names })),
+    ...about(cronJobs, (names) => msg('updates.cron-untried', { names })),
+  ];
 }
 
 function noticesOf(deps: UpdatesDeps, images: StackImages): Message[] {
@@ -71,11 +87,9 @@ function noticesOf(deps: UpdatesDeps, images: StackImages): Message[] {
   const existing = runningAppsOf(deps.records, stack).map(({ app }) => app.name);
   const named = [...(chosen.apps ?? []), ...settings.checks.map(({ app }) => app)];
   const watched = watchedImagesOf(images);
-  const about = (names: readonly string[], describe: (names: string[]) => Message) =>
-    names.length === 0 ? [] : [describe([...new Set(names)])];
   return [
     ...(followed.length === 0 ? [msg('updates.nothing-followed')] : []),
-    ...about(uncheckedAppsOf(deps, images, updated), (names) => msg('updates.unchecked', { names })),
+    ...trialWarningsOf(deps, images, updated),
     ...about(
       named.filter((name) => !existing.includes(name)),
       (names) => msg('updates.unknown-apps', { names }),

@@ -28,7 +28,7 @@ import { fingerprintOf, isDisturbed, trialDataOf, updateActorOf } from './core/t
 import { deployImages, type ImagesOrder, lastDeployNumberOf, planSourceUpdate } from './deploy-images.ts';
 import type { UpdatesDeps } from './deps.ts';
 import { proveHealthy } from './prove-healthy.ts';
-import { uncheckedAppsOf } from './read-images.ts';
+import { trialWarningsOf } from './read-images.ts';
 import { lookUpTags, stateWrites } from './watch-images.ts';
 
 // One update: a trial of the new images in a temporary fork, a backup, and an ordinary deploy.
@@ -96,9 +96,16 @@ const orderOf = (deps: UpdatesDeps, { stack }: Update, plan: Plan): ImagesOrder 
   check: () => checkUnchanged(deps, stack, plan),
 });
 
-/** @throws ShoalError interrupted if the stack no longer runs what the trial has started from */
-function checkUnchanged({ records }: UpdatesDeps, stack: string, { targets, fingerprint }: Plan): void {
-  if (runningOperationOf(records, stack) !== undefined || fingerprintOf(records, stack, targets) !== fingerprint)
+/** @throws ShoalError interrupted if the stack no longer runs what the trial has started from, as when a user has stopped an app */
+function checkUnchanged({ records, imagesOf }: UpdatesDeps, stack: string, { targets, fingerprint }: Plan): void {
+  const isHeld = imagesOf(stack).uses.some(
+    (use) => use.hold && targets.some(({ app, container }) => app === use.app && container === use.container),
+  );
+  if (
+    isHeld ||
+    runningOperationOf(records, stack) !== undefined ||
+    fingerprintOf(records, stack, targets) !== fingerprint
+  )
     throw new ShoalError('interrupted', msg('updates.stack-changed'));
 }
 
@@ -125,14 +132,8 @@ async function choose(deps: UpdatesDeps, op: Update, step: StepScope): Promise<P
   if (targets.length === 0) return plan;
   checkUnchanged(deps, stack, plan);
   await planSourceUpdate(deps, orderOf(deps, op, plan), { actor: step.actor, signal: step.signal });
-  const unchecked = needsTrial
-    ? uncheckedAppsOf(
-        deps,
-        images,
-        targets.map(({ app }) => app),
-      )
-    : [];
-  if (unchecked.length > 0) op.note(msg('updates.unchecked', { names: unchecked }));
+  const apps = needsTrial ? targets.map(({ app }) => app) : [];
+  for (const warning of trialWarningsOf(deps, images, apps)) op.note(warning);
   return plan;
 }
 
@@ -164,7 +165,11 @@ async function runTrial(deps: UpdatesDeps, op: Update, { targets }: Plan, progre
   progress.stage = 'trying';
   await op.step('try-new-images', (step) =>
     unlessDisturbed(deps, copy, async () => {
-      await deployImages(deps, step, { stack: copy, targets, afterDeploy: 0, rollback: false });
+      const failure = await failureOf(
+        deployImages(deps, step, { stack: copy, targets, afterDeploy: 0, rollback: false }),
+      );
+      // Only the trial's copy was rolled back, which a reader would take for production.
+      if (failure) throw new ShoalError(failure.code, withoutMessage(failure.codedMessage, 'apps.rolled-back'));
       await prove(step);
     }),
   );
@@ -256,9 +261,7 @@ function outcomeOf({ records }: UpdatesDeps, { problem, steps }: SequentialRecor
   if (deploys.some((id) => !['succeeded', 'running'].includes(readOperation(records, id)?.state ?? 'running')))
     return { is: 'not-deployed' };
   if (code === 'cancelled') return { is: 'cancelled', reason };
-  // Only the trial's copy was rolled back, which a reader would take for production.
-  if (stage === 'trying' && FAULTS_OF_IMAGES.some((each) => each === code))
-    return { is: 'rejected', reason: withoutMessage(reason, 'apps.rolled-back') };
+  if (stage === 'trying' && FAULTS_OF_IMAGES.some((each) => each === code)) return { is: 'rejected', reason };
   const mayPass = isAborted(problem) || outageOf(code) !== undefined || code === 'in-progress';
   const isOfCopy = stage === 'preparing' && findStep(steps, 'start-trial') !== undefined;
   return { is: 'blocked', mayPass, reason: isOfCopy ? msg('updates.trial-cannot-run', { reason }) : reason };

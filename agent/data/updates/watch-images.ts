@@ -1,3 +1,4 @@
+import type { Digest } from '../../../protocol/digest.ts';
 import { isOutageOf, ShoalError } from '../../../protocol/errors.ts';
 import { upstreamOf } from '../../../protocol/images/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -7,7 +8,10 @@ import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Result } from '../../foundation/lib/controllers/controller.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
+import { manifestRecords } from '../../images/registry/records.ts';
 import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
+import { updatePolicyRecords, updateStateRecords } from '../../stacks/deploys/update-records.ts';
+import type { ResolvedImage } from '../../workloads/apps/api.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
@@ -15,14 +19,14 @@ import { resolveImage } from '../../workloads/apps/routes/resolve-image.ts';
 import { updateOperation } from '../backups/drills/core/decisions.ts';
 import { DRILLS_STEWARD_KEY } from '../backups/drills/records.ts';
 import { isDisposable, msOf } from '../backups/schedules/core/schedules.ts';
-import { stackIn, updatePolicyRecords } from '../backups/schedules/records.ts';
-import { nextUpdateMs } from './core/choose-images.ts';
+import { stackIn } from '../backups/schedules/records.ts';
+import { nextUpdateMs, watchedOf } from './core/choose-images.ts';
 import { type Lookup, nextLookupMs, watchedImagesOf, withLookups, withRunning } from './core/progress.ts';
+import { imageKeyOf } from './core/same-image.ts';
 import { runningAppsOf, type StackImages, upstreamImagesOf } from './core/stack-images.ts';
 import { updateActorOf } from './core/trial.ts';
 import type { UpdatesDeps } from './deps.ts';
 import { runningUpdateOf } from './read-images.ts';
-import { stateRecords } from './records.ts';
 
 // Looks up the tags of each stack, and starts the updates that are due.
 //
@@ -36,7 +40,26 @@ const BUSY_RETRY_MS = 60_000;
 const TURN_RETRY_MS = 2_000;
 const DEBOUNCE_MS = 1_000;
 
-async function lookUp({ records, platform }: UpdatesDeps, stack: string, image: string, signal: AbortSignal) {
+/** Returns the digest that the stack already knows for the same version, or else the one that was found. */
+function versionOf(deps: UpdatesDeps, stack: string, image: string, { repository, digest }: ResolvedImage) {
+  const keyOf = (each: string) => {
+    const record = deps.records.get(manifestRecords.key(repository, each as Digest));
+    return record && imageKeyOf(record, deps.view.hosts());
+  };
+  const imageKey = keyOf(digest);
+  if (imageKey === undefined) return { digest };
+  const images = deps.imagesOf(stack);
+  const { latest } = watchedOf(images, { image }) ?? {};
+  if (latest?.imageKey === imageKey) return { digest: latest.digest, imageKey };
+  const known = [
+    ...images.uses.flatMap((use) => (use.image === image ? [use.digest, ...use.knownDigests] : [])),
+    ...images.state.skipped.map((each) => each.digest),
+  ];
+  return { digest: known.find((each) => keyOf(each) === imageKey) ?? digest, imageKey };
+}
+
+async function lookUp(deps: UpdatesDeps, stack: string, image: string, signal: AbortSignal): Promise<Lookup> {
+  const { records, platform } = deps;
   try {
     const found = await resolveImage(platform, image, '/image', {
       actor: updateActorOf(records, stack),
@@ -46,7 +69,8 @@ async function lookUp({ records, platform }: UpdatesDeps, stack: string, image: 
     });
     // The name now stands for an image in the mesh or in Docker's own store.
     const isUpstream = found !== undefined && upstreamOf(found.repository) !== undefined;
-    return isUpstream ? { image, digest: found.digest } : { image, failure: msg('updates.not-upstream', { image }) };
+    if (!isUpstream) return { image, failure: msg('updates.not-upstream', { image }) };
+    return { image, ...versionOf(deps, stack, image, found) };
   } catch (error) {
     if (!(error instanceof ShoalError) || signal.aborted) throw error;
     return { image, failure: error.codedMessage, isOutage: isOutageOf('external', error) };
@@ -58,7 +82,7 @@ export function stateWrites(deps: UpdatesDeps, stack: string, change: (images: S
   if (readStack(deps.records, stack) === undefined) return [];
   const images = deps.imagesOf(stack);
   const value = withRunning({ ...images, state: change(images) });
-  return canonicalJson(value) === canonicalJson(images.state) ? [] : [{ key: stateRecords.key(stack), value }];
+  return canonicalJson(value) === canonicalJson(images.state) ? [] : [{ key: updateStateRecords.key(stack), value }];
 }
 
 /** Asks the registries for the tags of a stack. Returns the function that computes the write of their answers. */
@@ -71,7 +95,7 @@ export async function lookUpTags(deps: UpdatesDeps, stack: string, signal: Abort
 /** Returns the writes that delete the records of a stack that is gone, or of an earlier one with its name. */
 function orphanDeletions({ records }: UpdatesDeps, stack: string): Write[] {
   const createdAt = readStack(records, stack)?.createdAt;
-  return [updatePolicyRecords.key(stack), stateRecords.key(stack)].flatMap((key) => {
+  return [updatePolicyRecords.key(stack), updateStateRecords.key(stack)].flatMap((key) => {
     const record = records.get<{ readonly stackCreatedAt: string }>(key);
     return record && record.stackCreatedAt !== createdAt ? { key, value: undefined } : [];
   });
@@ -86,7 +110,7 @@ const isChanging = ({ records }: UpdatesDeps, stack: string): boolean =>
 
 export function watchImages(deps: UpdatesDeps): void {
   const { controllers, catalog, records, runningOperations, steward, commands, clock } = deps;
-  const kinds = [stackRecords, updatePolicyRecords, stateRecords];
+  const kinds = [stackRecords, updatePolicyRecords, updateStateRecords];
   /** The teams that have a lookup under way. Undefined stands for the mesh admins. */
   const lookingUp = new Set<string | undefined>();
 

@@ -69,7 +69,7 @@ export function* findHostProblems({ view }: CheckedState, fullness: number): Gen
       };
     } else if (host.cordoned && (host.drainedAt ?? host.drainedBy) === undefined)
       yield { kind: 'host.cordoned', hostId, message: msg('problems.host-cordoned', { host: name }) };
-    if (fault === undefined && host.record?.isCatalogOutdated)
+    if ((fault === undefined || fault === 'docker-down') && host.record?.isCatalogOutdated)
       yield {
         kind: 'host.outdated',
         hostId,

@@ -185,6 +185,11 @@ export class MeshService implements LivenessView {
     return this.#catchUp.mayLackDeletions();
   }
 
+  /** Returns true while this member goes on with such a catalog, because no peer has answered. */
+  servesOutdatedCatalog(): boolean {
+    return this.#catchUp.servesOutdatedCatalog();
+  }
+
   /** Returns whether this member has caught up after its start. From then on, it can serve requests. */
   hasCaughtUpOnce(): boolean {
     return this.#catchUp.wasDoneOnce();

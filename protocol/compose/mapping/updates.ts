@@ -1,7 +1,12 @@
 import { isUpdateWindow, WINDOW_EXAMPLES } from '../../data/update-window.ts';
 import { msg } from '../../messages/message.ts';
-import { type DeclaredUpdates, UPDATE_INTERVAL_MS } from '../../schemas/data/update-settings.ts';
-import { parseDuration } from '../../units.ts';
+import {
+  type DeclaredUpdates,
+  HEALTHY_FOR_MS,
+  MIN_AGE_MS,
+  UPDATE_INTERVAL_MS,
+} from '../../schemas/data/update-settings.ts';
+import { formatDuration, parseDuration } from '../../units.ts';
 import { MAIN } from '../../workloads/extra-containers.ts';
 import { isTimeZone } from '../../workloads/schedule.ts';
 import { compact } from './compact.ts';
@@ -62,20 +67,31 @@ function hasHealthCheck({ main }: App): boolean {
   return check.get('test').isSet && check.get('test').texts()[0] !== 'NONE' && check.get('disable').flag() !== true;
 }
 
+function durationWithin(field: Field, { minimum, maximum }: Record<'minimum' | 'maximum', number>): number | undefined {
+  const valueMs = field.durationMs();
+  if (valueMs === undefined || (valueMs >= minimum && valueMs <= maximum)) return valueMs;
+  return field.error(
+    msg('updates.out-of-range', { minimum: formatDuration(minimum), maximum: formatDuration(maximum) }),
+  );
+}
+
 /** Returns what the files say about image updates, or undefined if they say nothing. */
 export function mapUpdates({ root }: Context, apps: readonly App[]): DeclaredUpdates | undefined {
   const field = root.get('x-shoal', 'updates');
   const followed = apps.flatMap(followedOf);
   const checks = apps.flatMap((app) => checkOf(app) ?? []);
-  for (const { app, service, of } of checks.length === 0 ? followed : [])
-    if (!isJob(of) && !hasHealthCheck(of)) service.get('pull_policy').warn(msg('updates.unchecked', { names: [app] }));
+  for (const { app, service, of } of followed) {
+    const isChecked = isJob(of) || hasHealthCheck(of) || checks.some((check) => check.app === app);
+    if (!isChecked) service.get('pull_policy').warn(msg('updates.unchecked', { names: [app] }));
+    if (of.mode === 'cron') service.get('pull_policy').warn(msg('updates.cron-untried', { names: [app] }));
+  }
   const updates = compact({
     containers: followed.map(({ app, container }) => ({ app, container })),
     intervalMs: followed.length === 0 ? undefined : Math.min(...followed.map(({ intervalMs }) => intervalMs)),
-    minAgeMs: field.get('minAge').durationMs(),
+    minAgeMs: durationWithin(field.get('minAge'), MIN_AGE_MS),
     window: field.get('window').parse(WINDOW_EXAMPLES, (text) => (isUpdateWindow(text) ? text : undefined)),
     timeZone: field.get('timeZone').parse('Europe/Berlin', (text) => (isTimeZone(text) ? text : undefined)),
-    healthyForMs: field.get('healthyFor').durationMs(),
+    healthyForMs: durationWithin(field.get('healthyFor'), HEALTHY_FOR_MS),
     checks,
     secrets: field.get('secrets').texts(),
     allowMissing: field.get('allowMissing').flag(),

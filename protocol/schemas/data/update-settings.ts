@@ -9,6 +9,8 @@ const closed = { additionalProperties: false } as const;
 
 /** The shortest and the longest time between two lookups of a tag. */
 export const UPDATE_INTERVAL_MS = { minimum: HOUR_MS, maximum: 90 * 24 * HOUR_MS } as const;
+export const MIN_AGE_MS = { minimum: 0, maximum: 90 * 24 * HOUR_MS } as const;
+export const HEALTHY_FOR_MS = { minimum: 5_000, maximum: HOUR_MS } as const;
 
 /** A command that must exit with 0 in the trial's container of an app. */
 export const UpdateCheck = Type.Object(
@@ -24,8 +26,7 @@ export type UpdateCheck = Type.Static<typeof UpdateCheck>;
 export const updateSettingFields = {
   intervalMs: Type.Integer({ ...UPDATE_INTERVAL_MS, description: 'How often the tags are looked up. Default: daily.' }),
   minAgeMs: Type.Integer({
-    minimum: 0,
-    maximum: 90 * 24 * HOUR_MS,
+    ...MIN_AGE_MS,
     description: 'How long a digest must have been under its tag, since Shoal first saw it. Default: 3 days.',
   }),
   window: Type.String({
@@ -35,8 +36,7 @@ export const updateSettingFields = {
   }),
   timeZone: TimeZone,
   healthyForMs: Type.Integer({
-    minimum: 5_000,
-    maximum: HOUR_MS,
+    ...HEALTHY_FOR_MS,
     description: 'How long the apps must stay healthy in the trial. Default: 1 minute.',
   }),
   checks: Type.Array(UpdateCheck, { maxItems: 16, description: 'Commands that must pass in the trial.' }),

@@ -76,6 +76,8 @@ export const WatchedImage = Type.Object({
   latest: Type.Optional(
     Type.Object({
       digest: DigestText,
+      /** Identifies its images for the platforms of the hosts. A later index with the same key does not replace it. */
+      imageKey: Type.Optional(Type.String({ maxLength: 64 })),
       firstSeenAt: Timestamp,
       /** The apps that have or had a version with this digest. */
       ranIn: Type.Array(AppName),

@@ -1,7 +1,5 @@
-import Type, { type TSchema } from 'typebox';
+import type { TSchema } from 'typebox';
 import { ScheduleRecord, ScheduleState } from '../../../../protocol/schemas/data/backups/schedule.ts';
-import { UpdatePolicy } from '../../../../protocol/schemas/data/update.ts';
-import { Timestamp } from '../../../../protocol/schemas/foundation/common.ts';
 import { defineRecordKind } from '../../../foundation/catalog/core/record-kind.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 
@@ -23,12 +21,3 @@ export const scheduleStewardKeyOf = (stack: string | undefined): string =>
 
 /** Returns the stack in the key of one of its records. */
 export const stackIn = (key: string): string => key.split('/')[1] ?? '';
-
-/** What users have chosen for the image updates of a stack. The later `updates` module writes these, and backups save them. */
-export const updatePolicyRecords = defineRecordKind({
-  name: 'updatepolicies',
-  schema: Type.Object({ stackCreatedAt: Timestamp, updatedAt: Timestamp, chosen: UpdatePolicy }),
-  isPerStack: true,
-  path: (stack: string) => stack,
-  topics: ['apps'],
-});

@@ -76,7 +76,7 @@ export class LogSession implements Disposable {
       ],
     );
     if ([beforeMs, afterMs].some((ms) => Math.abs(Number(ms) - this.#clock.nowMs()) > CLOCK_SKEW_MAX_MS))
-      throw badResponse();
+      throw new ShoalError('conflict', msg('wal.clock-off'));
     return {
       timeline: Number.parseInt(timeline, 16),
       lsn: Number(lsn),

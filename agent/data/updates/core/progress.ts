@@ -25,7 +25,7 @@ const OUTAGES_BEFORE_PROBLEM = 5;
 
 /** What a registry has answered for one image. */
 export type Lookup = { readonly image: string } & (
-  | { readonly digest: string }
+  | { readonly digest: string; readonly imageKey?: string }
   | { readonly failure: Message; readonly isOutage?: boolean }
 );
 
@@ -68,7 +68,10 @@ function withLookup(images: StackImages, lookup: Lookup, nowMs: number): Watched
   const since = isSame ? tooYoungSince : (tooYoungSince ?? latest?.firstSeenAt);
   return {
     image,
-    latest: isSame ? latest : { digest: lookup.digest, firstSeenAt: timestamp({ nowMs }), ranIn: [] },
+    latest: {
+      ...(isSame ? latest : { digest: lookup.digest, firstSeenAt: timestamp({ nowMs }), ranIn: [] }),
+      ...(lookup.imageKey && { imageKey: lookup.imageKey }),
+    },
     ...(isYoung && since && { tooYoungSince: since }),
   };
 }

@@ -15,10 +15,10 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
+import { updatePolicyRecords } from '../../../stacks/deploys/update-records.ts';
 import { noSuchStack, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { copyNameOf, updateOperation } from '../../backups/drills/core/decisions.ts';
 import { isDisposable, scheduleOf, updatePolicyOf } from '../../backups/schedules/core/schedules.ts';
-import { updatePolicyRecords } from '../../backups/schedules/records.ts';
 
 export const DAY_MS = 86_400_000;
 
@@ -101,7 +101,7 @@ export function setPolicy(command: CommandOf<'updates.set'>, view: CatalogView, 
 export function startUpdate(command: CommandOf<'updates.start'>, view: CatalogView, context: DecideContext): Verdict {
   const { kind: _, stack, action = 'update', ...request } = command;
   const input = { ...request, action, copy: copyNameOf(view, stack, 'trial') };
-  const title = msg('operation-kinds.update', { stack });
+  const title = msg(action === 'look-up' ? 'operation-kinds.tag-lookup' : 'operation-kinds.update', { stack });
   const fields = { stack, subject: { type: 'stack' as const }, title, locks: [updateOperation.kind], input };
   return refuseStack(view, stack) ?? updateOperation.start(fields, view, context);
 }

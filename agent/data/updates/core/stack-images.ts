@@ -6,16 +6,17 @@ import type { DeclaredUpdates } from '../../../../protocol/schemas/data/update-s
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { ExtraSpec, Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { extrasOf, MAIN, pinnedImageOf } from '../../../../protocol/workloads/extra-containers.ts';
+import { stoppedOf } from '../../../../protocol/workloads/stopped-replicas.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { serverOf } from '../../../stacks/deploys/core/database-servers.ts';
 import { containerImagesOf, type ImagePin } from '../../../stacks/deploys/core/image-pins.ts';
 import { inventoryOf } from '../../../stacks/deploys/core/inventory.ts';
+import { updateStateRecords } from '../../../stacks/deploys/update-records.ts';
 import { listDatabases, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { knownVersions, readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { updatePolicyOf } from '../../backups/schedules/core/schedules.ts';
-import { stateRecords } from '../records.ts';
 import { isFollowed, settingsOf } from './settings.ts';
 
 // Finds the containers of a stack that run an image of an upstream registry, and what keeps each from being updated.
@@ -102,14 +103,16 @@ function holdOf(view: CatalogView, { app, version }: RunningApp, container: stri
   if (promoted.some((pin) => pin.app === name && pin.container === container)) return msg('updates.held-promoted');
   if (database === undefined && ofSource.length > 0 && !ofSource.includes(name)) return msg('updates.held-by-itself');
   if (deployments.length > 1) return msg('updates.held-clusters');
-  const isStopped = (app.mode ?? 'replicated') === 'replicated' && deployments[0]?.replicas === 0;
+  const isStopped = deployments.some(
+    (each) => stoppedOf(each).length > 0 || ((app.mode ?? 'replicated') === 'replicated' && each.replicas === 0),
+  );
   return isStopped ? msg('updates.held-stopped', { app: `${stack}/${name}` }) : undefined;
 }
 
 /** Returns how far the updates of a stack have come. A later stack with the same name starts from nothing. */
 function stateOf(view: CatalogView, stack: string): UpdateState {
   const stackCreatedAt = readStack(view, stack)?.createdAt ?? '';
-  const state = view.get(stateRecords.key(stack));
+  const state = view.get(updateStateRecords.key(stack));
   return state?.stackCreatedAt === stackCreatedAt ? state : { stackCreatedAt, images: [], skipped: [] };
 }
 

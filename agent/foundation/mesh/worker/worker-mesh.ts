@@ -160,6 +160,10 @@ export class WorkerMesh implements LivenessView {
     return false;
   }
 
+  servesOutdatedCatalog(): boolean {
+    return false;
+  }
+
   /** A worker is no steward, so it has no need to wait. */
   async whenCaughtUp(): Promise<void> {}
 

@@ -16,6 +16,8 @@ const SERVERS = [
   { names: 'redis|valkey|keydb' },
   { names: 'elasticsearch|opensearch', prefixes: 'elastic' },
   { names: 'mssql', prefixes: 'sa' },
+  { names: 'cockroach' },
+  ...['scylla', 'arangodb', 'surrealdb', 'questdb', 'meilisearch', 'typesense', 'qdrant'].map((names) => ({ names })),
   ...['couchdb', 'cassandra', 'rabbitmq', 'influxdb', 'neo4j', 'minio'].map((names) => ({ names })),
 ].map(({ names, prefixes = names, path }: { names: string; prefixes?: string; path?: string }) => ({
   name: names.replace(/\|.*/, ''),

@@ -22,6 +22,8 @@ export const catalog: Record<keyof typeof english, string> = {
   'catalog.decrypt-failed': '此主机无法解密 {purpose} 的密钥。请重新设置该密钥。',
   'catalog.no-mesh-key': '此主机没有网格密钥（mesh.key）。请让它退出网格后重新加入。',
   'catalog.no-steward': '命令 {kind} 不能发送给负责成员。',
+  'catalog.outdated-grants-nothing':
+    '此主机太久未联系到其他成员，无法确定谁仍有访问权限，因此不会授予任何权限。请重新连接它，或移除已永久丢失的主机：shoal host rm HOST --force',
   'catalog.was-away': '此主机已离线很长时间，需要先与其他成员比对目录。请一分钟后重试，或使用其他主机。',
   'catalog.not-synced': '此成员仍在同步目录。请稍后重试。',
   'catalog.idempotency-mismatch': '请为每个不同的请求使用新的 Idempotency-Key。',

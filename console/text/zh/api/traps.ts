@@ -1,6 +1,8 @@
 export const traps = {
   'traps.first-start':
     '{name} 只在创建数据时读取 {variables}，请先在数据库中做同样的更改，否则使用新值的客户端将无法登录。',
+  'traps.failed-image':
+    '{name} 将使用 {image}（{digest}），该镜像在更新时已失败。查看原因：shoal stack updates ls {stack}',
   'traps.major-version': '{name} 的版本 {to} 可能无法打开版本 {from} 的数据，请改为导出数据并导入新的卷。',
   'traps.unpinned-version': '{name} 的新镜像可能是无法打开现有数据的主版本，请在标签中写明当前版本。',
   'traps.directory-moved': '{name} 的 PGDATA 已更改，除非已把文件移到新位置，否则它将以空数据库启动。',

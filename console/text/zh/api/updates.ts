@@ -4,6 +4,9 @@ export const updates = {
   'updates.interval-limited': 'Shoal 最多每小时查询一次标签，且至少每 90 天查询一次。',
   'updates.unchecked':
     '没有健康检查或检查命令时，更新的试运行只能证明这些应用可以启动：{names}。请添加 healthcheck 或 x-shoal.updateCheck。',
+  'updates.cron-untried':
+    '试运行不会运行定时任务，因此这些任务会得到从未运行过的新镜像：{names}。若要避免，请用摘要固定其镜像。',
+  'updates.out-of-range': '必须在 {minimum} 到 {maximum} 之间。',
   'updates.nothing-followed': '已启用更新的应用都没有使用上游镜像仓库的标签，因此不会更新任何内容。',
   'updates.unknown-apps': '设置中指定了该堆栈没有的应用：{names}。',
   'updates.pulled-anyway': '这些应用设置了 pull_policy: always，因此每次部署都会不经试运行就使用最新镜像：{names}。',
@@ -11,7 +14,8 @@ export const updates = {
   'updates.not-for-copies': '堆栈“{stack}”是分叉或预览，不会被更新。请更新它的来源堆栈。',
   'updates.bad-window': '时间窗口无效。示例：{example}',
   'updates.apps-need-on': '只有同时启用更新时，应用列表才会生效，例如：shoal stack updates set --on',
-  'updates.held-major': '这是数据库，其标签可能指向另一个主版本。请使用写明版本的标签，例如 postgres:17。',
+  'updates.held-major':
+    '这是数据库，其标签可能指向另一个主版本。请使用写明版本的标签，例如 postgres:17 或 mariadb:11.8。',
   'updates.held-ha': '高可用数据库不会被更新。请先关闭高可用：shoal db ha {database} --off',
   'updates.held-promoted': '它运行的是晋升到此堆栈的镜像。请更新另一个堆栈，然后再次晋升。',
   'updates.held-by-itself': '它不在堆栈的 Compose 文件中，因此试运行无法启动它。请将它加入这些文件。',

@@ -3,6 +3,7 @@ export const wal = {
   'wal.off-version': '日志归档需要 PostgreSQL 13 或更高版本，这些版本才能限制磁盘上等待归档的日志量。',
   'wal.off-backups': '日志未归档，因为定时备份已关闭或不包含此数据库。',
   'wal.bad-response': '服务器返回了意外的响应，而不是预写日志。',
+  'wal.clock-off': '服务器的时钟偏差超过一天。请校正其主机的时间。',
   'wal.no-response': '服务器未在 {seconds} 秒内发送预写日志。',
   'wal.behind': '服务器写入日志的速度快于归档速度。',
   'wal.failing-log': '{database} 的最新提交尚未归档，主机丢失时将一并丢失',

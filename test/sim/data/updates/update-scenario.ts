@@ -5,12 +5,13 @@ import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { DAY_MS, passDays } from '../../framework/passing-time.ts';
-import { testImage } from '../../images/registry/image-scenario.ts';
+import { descriptorOf, namedBy, testImage } from '../../images/registry/image-scenario.ts';
 // They are loaded on demand, which would take real time while the virtual clock runs.
 import '../../../../agent/data/backups/restore/plan-restore.ts';
 import '../../../../agent/data/forks/plan-fork.ts';
 
 export const DOCKER_HUB_URL = 'https://registry-1.docker.io';
+const INDEX_TYPE = 'application/vnd.oci.image.index.v1+json';
 /** The check command that fails in an image with the flaw `fails-check`. */
 export const CHECK = ['check-orders'];
 
@@ -45,6 +46,19 @@ export class Publisher {
     Object.assign(this.#releaseOf(digest) ?? {}, { flaw });
     this.#releases.push({ name, digest, flaw });
     return digest;
+  }
+
+  /** Points a tag at an index with a version for amd64, and some build for ARM. */
+  publishIndex(image: string, name: string, armBuild: string): void {
+    const [repository = '', tag = 'latest'] = image.split(':');
+    const manifests = Object.entries({ amd64: name, arm64: armBuild }).map(([architecture, build]) => {
+      this.publish(`${repository}:${build}`, build);
+      const { manifest, mediaType } = testImage(`${repository} ${build}`, 10);
+      return { ...descriptorOf(manifest, mediaType), platform: { os: 'linux', architecture } };
+    });
+    const { manifest, mediaType, digest } = namedBy(INDEX_TYPE, { manifests }, testImage(name));
+    this.#mesh.upstream.addManifest(DOCKER_HUB_URL, repository, tag, manifest, mediaType);
+    this.#releases.push({ name, digest, flaw: undefined });
   }
 
   /** Lists the versions that an app such as `shop/web` has ever had a container of, in order. A trial has other apps. */

@@ -353,3 +353,61 @@ it('keeps updates off when a removed stack is restored, although its file opts i
     await restores.restore({ backup });
     expect(shop.status().isEnabled).toBe(true);
   }));
+
+it('starts no app that a user has stopped, before the trial or during it', () =>
+  withShop({ services: { web: WEB, worker: `image: "${IMAGE}"` } }, async (shop) => {
+    const { mesh, hub } = shop;
+    async function stop(app: string): Promise<void> {
+      const [{ id } = expect.unreachable()] = shop.platform().containers({ stack: 'shop', app });
+      await mesh.run(1, { kind: 'container.power', stack: 'shop', app, containerId: id, action: 'stop' });
+      await mesh.advance(3_000);
+    }
+    await stop('worker');
+    shop.publish('v2');
+    expect(await shop.update()).toBeUndefined();
+    expect([hub.running('shop/web'), hub.running('shop/worker')]).toEqual([['v2'], []]);
+    expect(shop.states()).toEqual({ web: 'current', worker: 'held' });
+
+    shop.publish('v3');
+    await mesh.advance(TAG_CACHE_MS);
+    const id = await shop.start();
+    await shop.reaches(id, 'try-current-images');
+    await stop('web');
+    expect([await shop.ended(id), hub.running('shop/web')]).toEqual([expect.stringContaining('has changed'), []]);
+  }));
+
+it('takes a build for another architecture for no update, and undoes no rollback for it', () =>
+  withShop({}, async (shop) => {
+    const { mesh, hub } = shop;
+    const updateAfter = async (armBuild: string) => {
+      hub.publishIndex(IMAGE, 'v2', armBuild);
+      await shop.update();
+      return [shop.causes()?.filter((cause) => cause === 'update').length, shop.states().web];
+    };
+    expect(await updateAfter('arm1')).toEqual([1, 'current']);
+    expect(await updateAfter('arm2')).toEqual([1, 'current']);
+    await deployed(mesh, 1, { kind: 'app.rollback', stack: 'shop', app: 'web', cluster: 'default' });
+    expect(await updateAfter('arm3')).toEqual([1, 'skipped']);
+  }));
+
+it('warns of each app that a trial does not prove, and of a deploy with a digest that has failed', () =>
+  withShop({}, async (shop) => {
+    const { mesh } = shop;
+    const image = `image: "${IMAGE}"`;
+    await shop.stack.up({
+      web: `${WEB}, ${CHECKED}`,
+      bare: image,
+      nightly: `${image}, x-shoal: { schedule: "@daily" }`,
+    });
+    await shop.set({ isEnabled: true });
+    expect(shop.status().notices.map(({ detail }) => detail)).toEqual([
+      expect.stringContaining('these apps start: bare.'),
+      expect.stringContaining('has never run: nightly.'),
+    ]);
+    const digest = shop.publish('v2', 'crashes');
+    expect(await shop.update()).not.toMatch(/rolled back/i);
+    const resolvedImage = `docker.io/acme/shop@${digest}`;
+    const deploy = { kind: 'app.deploy', stack: 'shop', app: 'bare', cluster: 'default', image: IMAGE } as const;
+    const { warnings } = await mesh.run(1, { ...deploy, resolvedImage });
+    expect(warnings).toMatchObject([{ detail: expect.stringContaining('has failed as an update') }]);
+  }));

@@ -103,6 +103,9 @@ describe('a host that returns after the tombstones have expired', () => {
       await mesh.advance(15_000);
       expect(await h3.platform.authenticate(token)).toMatchObject({ role: 'admin' });
       expect(problemsOn(h3)).toContain('host.outdated');
+      const backdoor = { kind: 'access-token.create', type: 'robot', name: 'backdoor', meshRole: 'admin' } as const;
+      await expect(mesh.run(3, backdoor)).rejects.toThrow('cannot tell who still has access');
+      await deployed(mesh, 3, deployOf('web', 1));
       mesh.heal();
       await mesh.advance(60_000);
       expect(mesh.hosts.map((host) => [roleOn(host, token), problemsOn(host)])).toEqual(Array(3).fill([undefined, []]));

@@ -27,12 +27,13 @@ import { abilitiesOf } from '../../../../foundation/hosts/core/host-abilities.ts
 import { activeMember } from '../../../../foundation/hosts/core/members.ts';
 import { outsidePauseOf, resumedAtMs } from '../../../../foundation/hosts/core/outside-pause.ts';
 import { hashHex } from '../../../../foundation/lib/core/hash.ts';
+import { updatePolicyRecords } from '../../../../stacks/deploys/update-records.ts';
 import { backupRecords } from '../../../../storage/archives/records.ts';
 import { forkOf, noSuchStack, previewParentOf, readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { isStackStopped, stopChangedMs } from '../../../../workloads/apps/core/stopped-stacks.ts';
 import { isOffSite } from '../../core/places.ts';
 import { targetRecords } from '../../places/records.ts';
-import { meshScheduleRecord, scheduleKeyOf, scheduleRecords, updatePolicyRecords } from '../records.ts';
+import { meshScheduleRecord, scheduleKeyOf, scheduleRecords } from '../records.ts';
 
 const HOUR_MS = 3_600_000;
 /** Default backups are spread over 02:00 to 05:00 UTC. */

@@ -42,6 +42,7 @@ const TRAPS: readonly (readonly [Level, Trap])[] = [
   ['warning', outage.firewallStaysClosed],
   ['warning', outage.proxyLosesCertificates],
   ['warning', outage.programSettingsWithheld],
+  ['warning', outage.failedImageDeployed],
 ];
 
 interface TrapsInput {

@@ -1,3 +1,4 @@
+import { shortDigestOf } from '../../../../../protocol/data/update-window.ts';
 import { servesAsWorker } from '../../../../../protocol/foundation/worker-labels.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../../protocol/traffic/route-syntax.ts';
@@ -15,6 +16,8 @@ import {
 import { attachmentsOf } from '../../../../traffic/network/core/desired-state.ts';
 import { linkRecords } from '../../../../traffic/network/records.ts';
 import { adoptedProjectRecords } from '../../records.ts';
+import { updateStateRecords } from '../../update-records.ts';
+import { containerImagesOf } from '../image-pins.ts';
 import { lastingMountsOf, type Subject, type Trap } from './trap.ts';
 
 const namesOf = ({ app: { stack }, name, spec }: Subject): string[] => [
@@ -149,4 +152,12 @@ export const programSettingsWithheld: Trap = ({ app, name, spec, version, view }
   const kept = { ...old?.programSettings.labels, ...old?.programSettings.env };
   const names = programSettingsOf(spec).flatMap(([key, value]) => (kept[key] === value || old?.labels[key] ? [] : key));
   return names.length > 0 && msg('traps.settings-withheld', { name, names: shownNamesOf(names) });
+};
+
+/** A deploy that looks up a tag gets its newest digest, even if that has failed the trial of an update. */
+export const failedImageDeployed: Trap = ({ app: { stack }, name, version, view }) => {
+  const { skipped = [] } = view.get(updateStateRecords.key(stack)) ?? {};
+  const { image = '', digest } =
+    containerImagesOf(name, version).find((each) => skipped.some(({ digest }) => digest === each.digest)) ?? {};
+  return digest !== undefined && msg('traps.failed-image', { stack, name, image, digest: shortDigestOf(digest) });
 };
