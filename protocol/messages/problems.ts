@@ -31,6 +31,7 @@ export const problems = {
     '{container} claims the role {role}, which another replica of {app} has. Check the app for a split brain',
   'problems.operation-failed': 'The {operation} failed',
   'problems.deploy-failed': 'Deploy {number} of stack {stack} failed',
+  'problems.update-failed': 'Deploy {number} of stack {stack} failed with the new images of an update',
   'problems.push-failed': 'Deploy {number} of stack {stack} failed with commit {commit}',
   'problems.deploy-cancelled': 'Deploy {number} of stack {stack} was cancelled',
   'problems.rolled-back': '{failure}, and was rolled back',
@@ -81,6 +82,8 @@ export const problems = {
   'problems.nothing-deployed': 'The stack has no current deploy',
   'problems.app-runs': 'The app runs version {version}',
   'problems.fix-and-deploy': 'Correct what the error names, and deploy again',
+  'problems.fix-update':
+    'Shoal skips these images, and will try the next ones. List them with: shoal stack updates ls {stack}',
   'problems.fix-and-push': 'Correct what the error names, and push a new commit',
   'problems.add-postgres': 'Add PostgreSQL, which gives the app its connection string in {env}, or set {env} yourself',
   'problems.link-postgres':

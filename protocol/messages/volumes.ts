@@ -146,7 +146,7 @@ export const volumes = {
   'volumes.last-global':
     'Volumes of global apps, which cannot move: {names}. Save what you need with shoal volume export. After the drain of {host}, delete each with: shoal volume rm VOLUME',
   'volumes.last-old':
-    'Old copies of {names}, which do not expire. Delete each with shoal volume rm --old-copy, or keep it with shoal volume create --from-old-copy and drain {host} again.',
+    'Old copies of {names}, which do not expire. Find their IDs with shoal volume show. Delete each with shoal volume rm VOLUME --old-copy ID, or keep it with shoal volume create --from-old-copy and drain {host} again.',
   'volumes.last-fallback':
     'Standbys or old copies of {names}, whose current data is unavailable. Recover each before you remove {host}. For the choices, run: shoal volume show VOLUME',
   'volumes.drain-no-target': 'no other host may hold volume {volume}. Add a host on which its app may run',

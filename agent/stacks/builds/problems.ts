@@ -29,12 +29,21 @@ function ends(later: DeployRecord, failed: DeployRecord): boolean {
   return !isOfHead(failed) || later.commit === failed.commit || !['settings', 'base-change'].includes(later.cause);
 }
 
+function failureOf(stack: string, { number, commit, cause }: DeployRecord): Message {
+  if (cause === 'update') return msg('problems.update-failed', { number, stack });
+  if (commit === undefined) return msg('problems.deploy-failed', { number, stack });
+  return msg('problems.push-failed', { number, stack, commit: shortCommit({ commit }) });
+}
+
+function fixOf(stack: string, { commit, cause }: DeployRecord): Message {
+  if (cause === 'update') return msg('problems.fix-update', { stack });
+  return commit === undefined ? msg('problems.fix-and-deploy') : msg('problems.fix-and-push');
+}
+
 function describeFailed(stack: string, deploy: DeployRecord): Message {
-  const { number, commit, undoneBy } = deploy;
+  const { number, undoneBy } = deploy;
   if (deployResultOf(deploy) === 'cancelled') return msg('problems.deploy-cancelled', { number, stack });
-  const failure = commit
-    ? msg('problems.push-failed', { number, stack, commit: shortCommit({ commit }) })
-    : msg('problems.deploy-failed', { number, stack });
+  const failure = failureOf(stack, deploy);
   return undoneBy === undefined ? failure : msg('problems.rolled-back', { failure });
 }
 
@@ -56,8 +65,8 @@ function outcomeOf(
 function stepsAfter(stack: string, deploy: DeployRecord): Pick<Finding, 'evidence' | 'advice' | 'next' | 'lastResort'> {
   const error = optionalMessage(deploy);
   const { name, id } = findMessage(error, 'release-commands.restore')?.params ?? {};
-  const isPush = deploy.commit !== undefined;
-  const fix = isPush ? msg('problems.fix-and-push') : msg('problems.fix-and-deploy');
+  const isPush = deploy.commit !== undefined && deploy.cause !== 'update';
+  const fix = fixOf(stack, deploy);
   const isCancelled = deployResultOf(deploy) === 'cancelled';
   return {
     evidence: error && withoutMessage(error, 'release-commands.restore'),

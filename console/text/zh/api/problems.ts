@@ -26,6 +26,7 @@ export const problems: Record<keyof typeof english, string> = {
   'problems.operation-failed': '{operation} 失败',
   'problems.deploy-failed': '堆栈 {stack} 的部署 {number} 失败',
   'problems.deploy-cancelled': '堆栈 {stack} 的部署 {number} 已取消',
+  'problems.update-failed': '堆栈 {stack} 的部署 {number}（镜像更新）失败',
   'problems.push-failed': '堆栈 {stack} 的部署 {number}（提交 {commit}）失败',
   'problems.rolled-back': '{failure}，已回滚',
   'problems.deploy-waiting': '在成员确认计划之前，提交 {commit} 不会部署到堆栈 {stack}',
@@ -70,6 +71,7 @@ export const problems: Record<keyof typeof english, string> = {
   'problems.nothing-deployed': '堆栈没有当前部署',
   'problems.app-runs': '应用正在运行版本 {version}',
   'problems.fix-and-deploy': '请修正错误中指出的问题，然后重新部署',
+  'problems.fix-update': 'Shoal 会跳过这些镜像，并尝试之后的镜像。列出它们：shoal stack updates ls {stack}',
   'problems.fix-and-push': '请修正错误中指出的问题，然后推送新的提交',
   'problems.add-postgres': '请添加 PostgreSQL，应用将通过 {env} 获得连接字符串；也可以自行设置 {env}',
   'problems.link-postgres':

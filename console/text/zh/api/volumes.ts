@@ -122,7 +122,7 @@ export const volumes = {
   'volumes.last-global':
     '全局应用的卷，无法迁移：{names}。请用 shoal volume export 保存所需数据。排空 {host} 后，逐个删除：shoal volume rm VOLUME',
   'volumes.last-old':
-    '{names} 的旧副本，不会过期。请用 shoal volume rm --old-copy 逐个删除，或用 shoal volume create --from-old-copy 保留后再次排空 {host}。',
+    '{names} 的旧副本，不会过期。请用 shoal volume show 查看其 ID，再用 shoal volume rm VOLUME --old-copy ID 逐个删除，或用 shoal volume create --from-old-copy 保留后再次排空 {host}。',
   'volumes.last-fallback':
     '{names} 的备用副本或旧副本，其当前数据不可用。请在移除 {host} 之前逐个恢复。查看可选方案：shoal volume show VOLUME',
   'volumes.drain-no-target': '没有其他主机可以存放卷 {volume}。请添加一台可以运行其应用的主机',
