@@ -15,7 +15,6 @@ export const operationKinds = {
   'operation-kinds.database-rotate': 'password rotation of database {database}',
   'operation-kinds.database-repair': 'repair of database {database}',
   'operation-kinds.database-remove': 'removal of database {database}',
-  'operation-kinds.tag-lookup': 'lookup of the image tags of stack {stack}',
   'operation-kinds.update': 'image update of stack {stack}',
   'operation-kinds.drill': 'drill of stack {stack}',
   'operation-kinds.preheat': 'preheat of {image} on {count} {count|host|hosts}',

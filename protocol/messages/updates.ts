@@ -41,6 +41,7 @@ export const updates = {
   'updates.not-upstream': '{image} now names an image in the mesh or on a host, and not one of an upstream registry.',
   'updates.no-match':
     'No image of stack {stack} matches these apps and this digest. List the images with: shoal stack updates ls {stack}',
+  'updates.title-lookup': 'lookup of the image tags of stack {stack}',
   'updates.found': 'New: {names}',
   'updates.found-nothing': 'No image has a new digest.',
   'updates.from-backup': 'It has the data of backup {id}.',

@@ -18,6 +18,22 @@ const STEWARD_BUDGET_MS = 12_000;
 const RELAYS_MAX = 2;
 const RETRY_PAUSE_MS = 250;
 
+/** The commands that give somebody a way in, which would outlast the revoked credential that has sent them. */
+const GRANTING: ReadonlySet<string> = new Set<AnyCommand['kind']>([
+  'access-token.create',
+  'invitation.accept',
+  'invitation.create',
+  'member.admit',
+  'oidc.put',
+  'robot.create',
+  'second-factor.reset',
+  'ssh-key.add',
+  'token.create',
+  'user.reset-password',
+  'user.update',
+  'webhook.set',
+]);
+
 // The response carries the written records, which are about as large as the request.
 const bodies = { request: CommandRequest, response: CommandOutcome, transfers: 2 };
 const commandCall = defineCall('command', { ...bodies, timeoutMs: 3_000 });
@@ -32,6 +48,8 @@ export interface CommandServiceDeps {
   readonly steward: Pick<Steward, 'execute'>;
   /** Whether the mesh has other members, but none that could store a second copy. */
   readonly isCutOff: () => boolean;
+  /** Whether this member may still have credentials that were revoked while it was away for long. */
+  readonly isOutdated: () => boolean;
   readonly clock: Clock;
   /** Returns what replaces the path to the stewards. A worker sends its commands to an uplink. */
   readonly sender?: () => CommandService['run'] | undefined;
@@ -59,6 +77,8 @@ export class CommandService {
   async run(command: AnyCommand, context: CommandContext): Promise<CommandResult> {
     const send = this.#deps.sender?.();
     if (send !== undefined) return send(command, context);
+    if (GRANTING.has(command.kind) && this.#deps.isOutdated())
+      throw new ShoalError('conflict', msg('catalog.outdated-grants-nothing'));
     const outcome = await this.#runWithRetries(this.#requestOf(command, context), context.signal);
     const { operationId, revision, body, isNew = false, replayed } = outcome.result;
     return {

@@ -96,6 +96,7 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
     steward,
     sender: () => extensions.one(commandSender),
     isCutOff: () => membership().memberIds().length > 1 && membership().aliveIds().length <= 1,
+    isOutdated: () => deps.mesh.servesOutdatedCatalog(),
     view: { aliveIds: () => membership().aliveIds(), stewardOf: (key) => membership().stewardOf(key) },
   });
   const runner = new CommandRunner({

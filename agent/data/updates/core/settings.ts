@@ -101,7 +101,7 @@ export function setPolicy(command: CommandOf<'updates.set'>, view: CatalogView, 
 export function startUpdate(command: CommandOf<'updates.start'>, view: CatalogView, context: DecideContext): Verdict {
   const { kind: _, stack, action = 'update', ...request } = command;
   const input = { ...request, action, copy: copyNameOf(view, stack, 'trial') };
-  const title = msg(action === 'look-up' ? 'operation-kinds.tag-lookup' : 'operation-kinds.update', { stack });
+  const title = msg(action === 'look-up' ? 'updates.title-lookup' : 'operation-kinds.update', { stack });
   const fields = { stack, subject: { type: 'stack' as const }, title, locks: [updateOperation.kind], input };
   return refuseStack(view, stack) ?? updateOperation.start(fields, view, context);
 }

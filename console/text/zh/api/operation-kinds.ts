@@ -14,7 +14,6 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.database-rotate': '轮换数据库 {database} 的密码',
   'operation-kinds.database-repair': '修复数据库 {database}',
   'operation-kinds.database-remove': '删除数据库 {database}',
-  'operation-kinds.tag-lookup': '堆栈 {stack} 的镜像标签查询',
   'operation-kinds.update': '堆栈 {stack} 的镜像更新',
   'operation-kinds.drill': '堆栈 {stack} 的演练',
   'operation-kinds.preheat': '在 {count} 台主机上预热 {image}',

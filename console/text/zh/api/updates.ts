@@ -31,6 +31,7 @@ export const updates = {
   'updates.why-blocked': '上次尝试没有结论，下次尝试在 {at}。\n{reason}',
   'updates.not-upstream': '{image} 现在指向网格中或主机上的镜像，而不是上游镜像仓库中的镜像。',
   'updates.no-match': '堆栈 {stack} 中没有镜像与这些应用和此摘要匹配。列出镜像：shoal stack updates ls {stack}',
+  'updates.title-lookup': '堆栈 {stack} 的镜像标签查询',
   'updates.found': '新镜像：{names}',
   'updates.found-nothing': '没有镜像有新的摘要。',
   'updates.from-backup': '它使用备份 {id} 的数据。',

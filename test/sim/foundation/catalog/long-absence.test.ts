@@ -103,12 +103,26 @@ describe('a host that returns after the tombstones have expired', () => {
       await mesh.advance(15_000);
       expect(await h3.platform.authenticate(token)).toMatchObject({ role: 'admin' });
       expect(problemsOn(h3)).toContain('host.outdated');
-      const backdoor = { kind: 'access-token.create', type: 'robot', name: 'backdoor', meshRole: 'admin' } as const;
+      const backdoor = meshRobot('backdoor', 'admin').command;
       await expect(mesh.run(3, backdoor)).rejects.toThrow('cannot tell who still has access');
       await deployed(mesh, 3, deployOf('web', 1));
       mesh.heal();
       await mesh.advance(60_000);
       expect(mesh.hosts.map((host) => [roleOn(host, token), problemsOn(host)])).toEqual(Array(3).fill([undefined, []]));
+    }));
+
+  it('gives access again once the hosts that are gone for good have been removed', () =>
+    onMesh(three, async (mesh) => {
+      await mesh.advance(5_000);
+      for (const host of mesh.running) cutPower(mesh, host);
+      mesh.clock.sleep(40 * DAY_MS);
+      await boot(mesh, mesh.host(1));
+      await mesh.advance(65_000);
+      await expect(createMeshRobot(mesh, 'ci', 'admin')).rejects.toThrow('shoal host rm HOST --force');
+      for (const number of [2, 3])
+        await mesh.run(1, { kind: 'host.remove', hostId: mesh.host(number).id, force: true });
+      await mesh.advance(5_000);
+      expect(roleOn(mesh.host(1), await createMeshRobot(mesh, 'ci', 'admin'))).toBe('admin');
     }));
 
   it('loses the container of a deleted app if it is a worker', () =>

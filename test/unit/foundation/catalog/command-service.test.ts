@@ -53,6 +53,7 @@ function world() {
     commandTable,
     calls: callsOver({ hostId: asker.hostId, call }),
     isCutOff: () => false,
+    isOutdated: () => false,
     view: { aliveIds: () => alive, stewardOf: () => state.steward.hostId },
     catalog: asker.catalog,
     steward: stewardOn(asker),
