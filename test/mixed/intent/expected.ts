@@ -186,7 +186,9 @@ export class Expectations {
       const isNew =
         backup.stack === stack && backup.cause !== 'upload' && !before.facts.has(`mesh backup ${backup.id}`);
       const isFromBefore = isUnchanged || (only?.route === 'restoreStack' && backup.cause === 'restore');
-      if (isNew && isFromBefore && !backup.only && !before.facts.has(`${stack} pending-variable`))
+      // A failed deploy can leave its files as the source. A restore brings back the last good deploy instead.
+      const hasFailed = before.stacks.get(stack)?.deploy?.state === 'failed';
+      if (isNew && isFromBefore && !hasFailed && !backup.only && !before.facts.has(`${stack} pending-variable`))
         this.#backups.set(backup.id, before.facts);
     }
 

@@ -21,7 +21,7 @@ function lowest({ before, after, allRequests }: Period, key: string): number {
 
 /**
  * Manual backups and uploads stay. Of each other cause, the newest stay, also in each off-site target. A partial one never pushes out a
- * complete one. The automatic backups of a fork go with it.
+ * complete one. The automatic backups of a fork go with it, and those that a removed stack has in the mesh go after a week.
  */
 const backupMayGo: Rule = (period, [, , id]) => {
   const { before, after, requests, run } = period;
@@ -38,6 +38,7 @@ const backupMayGo: Rule = (period, [, , id]) => {
     (other.state === 'complete' || state === 'partial');
   const newer = after.backups.filter(pushesOut);
   const offSite = backup.places.filter((place) => place !== 'mesh');
+  if (stack !== undefined && !after.stacks.has(stack) && offSite.length === 0 && haveDaysPassed(period)) return true;
   const count = Math.min(
     newer.length,
     ...offSite.map((place) => newer.filter(({ places }) => places.includes(place)).length),

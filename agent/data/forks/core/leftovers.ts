@@ -1,6 +1,7 @@
 /** What a fork or a preview has besides what its source declares, whether a build or a member has put it there. */
 
 import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
+import { isCopyName } from '../../../../protocol/stacks/internal-names.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { KeyPrefix } from '../../../foundation/catalog/core/record-kind.ts';
 import { projectOfStack } from '../../../foundation/catalog/core/stack-id.ts';
@@ -41,8 +42,9 @@ export function workloadDeletions(view: CatalogView, stack: string, apps: readon
   ];
 }
 
-/** Marks the backup that a fork takes of its source. */
-export const forkActorIdOf = (stack: string): string => `fork:${stack}`;
+/** Marks the backup that a fork takes of its source. Users see it, so a temporary fork appears only with the end of its name. */
+export const forkActorIdOf = (stack: string): string =>
+  `fork:${isCopyName(stack) ? `temporary.${stack.slice(-8)}` : stack}`;
 
 /** Returns the commands that delete the backup which a fork has taken of its source. */
 export const sourceBackupDeletions = (view: CatalogView, stack: string, source: string): CommandOf<'backup.delete'>[] =>

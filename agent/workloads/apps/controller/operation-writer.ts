@@ -37,6 +37,8 @@ import { isFromSource, nameVersion } from '../core/version-names.ts';
 import { appRecords, fileRecords, lastTickRecords, runRecords, versionRecords } from '../records.ts';
 
 const MAX_DECISIONS = 16;
+/** One step can run several auctions that find no host, whose decisions then alternate. */
+const DECISION_REPEAT_MS = 10_000;
 const MAX_FAILURES = 32;
 /** The size limit for an operation's decisions, and for its failures. The whole record is limited to 256 KiB. */
 const MAX_LIST_BYTES = 96 * 1024;
@@ -320,7 +322,10 @@ export class OperationWriter {
   async addDecisions(operation: AppOperationRecord, decisions: readonly Decision[]): Promise<void> {
     if (decisions.length === 0) return;
     await this.#update(operation, (current) => {
-      const recorded = new Set(current.decisions.slice(-decisions.length).map(withoutTime));
+      const recent = current.decisions.filter(
+        ({ at }) => Date.parse(at) > this.#deps.clock.nowMs() - DECISION_REPEAT_MS,
+      );
+      const recorded = new Set([...recent, ...current.decisions.slice(-decisions.length)].map(withoutTime));
       const added = decisions.map(shortened).filter((decision) => !recorded.has(withoutTime(decision)));
       if (added.length === 0) return undefined;
       return { ...current, decisions: newest([...current.decisions, ...added], MAX_DECISIONS) };

@@ -259,6 +259,14 @@ describe('the record of an operation', () => {
     expect(read.operation()?.failures).toHaveLength(1);
   });
 
+  it('is not rewritten by auctions that take turns to find no host, which would wake its controller without end', async () => {
+    const { member, writer, read } = await world();
+    const now = new Date(member.clock.nowMs()).toISOString();
+    for (const wanted of [1, 2, 1, 2])
+      await writer.addDecisions(operation, [{ ...decision(0), at: now, wanted, offers: [], refusals: [], placed: [] }]);
+    expect(read.operation()?.decisions.map(({ wanted }) => wanted)).toEqual([1, 2]);
+  });
+
   it('is not rewritten if nothing changed', async () => {
     const { member, writer } = await world();
     const before = member.committed.length;
