@@ -142,7 +142,7 @@ describe('import cycles', () => {
 describe('pure code', () => {
   // Decisions read the catalog through record kinds, so `records.ts` must be pure too.
   const isPure = (path: string) =>
-    /^agent\/(data\/backups\/(places|schedules|drills)|data\/databases\/ha|traffic\/ingress\/floating|[^/]+\/[^/]+)\/(core\/|(git-|trigger-)?records\.ts$)/.test(
+    /^agent\/(data\/backups\/(places|schedules|drills)|data\/databases\/ha|traffic\/ingress\/floating|[^/]+\/[^/]+)\/(core\/|(git-|trigger-|image-update-)?records\.ts$)/.test(
       path,
     ) || /^agent\/data\/backups\/wal\/(core\/(?!offsite-log)|records\.ts$)/.test(path);
 

@@ -74,7 +74,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'workloads/secrets': 'restart-apps core/secrets core/usage',
   'storage/archives':
     'seeds archive-store encryption core/allowed-hosts core/archives-of core/budget core/drop-writes core/file-lists core/kept-archives core/seeds',
-  'stacks/deploys': `deps data-operations deploy-stack core/operation-types git-records trigger-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
+  'stacks/deploys': `deps data-operations deploy-stack core/operation-types git-records trigger-records image-update-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
     source/stored-source source/plan-request source/stack-loader core/draft core/history core/push-states stack-step core/progress
     resolve-document plan/plan-deploy plan/draft-deploy plan/check-plan core/inventory core/linked-variables core/release-command-jobs core/stack-actor
     present running-stack core/review/access-risks source/apply-template core/change-set core/fork-changes core/fork-document

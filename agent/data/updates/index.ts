@@ -6,7 +6,7 @@ import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
-import { updatePolicyRecords, updateStateRecords } from '../../stacks/deploys/update-records.ts';
+import { updatePolicyRecords, updateStateRecords } from '../../stacks/deploys/image-update-records.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';

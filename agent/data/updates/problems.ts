@@ -5,7 +5,7 @@ import type { UpdateState } from '../../../protocol/schemas/data/update.ts';
 import { formatDuration } from '../../../protocol/units.ts';
 import type { Finding } from '../../foundation/hosts/extension-points.ts';
 import { hashHex } from '../../foundation/lib/core/hash.ts';
-import { updateStateRecords } from '../../stacks/deploys/update-records.ts';
+import { updateStateRecords } from '../../stacks/deploys/image-update-records.ts';
 import { msOf } from '../backups/schedules/core/schedules.ts';
 import { stackIn } from '../backups/schedules/records.ts';
 import { statusOf, waitingUsesOf, watchedOf } from './core/choose-images.ts';

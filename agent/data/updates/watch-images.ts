@@ -10,7 +10,7 @@ import type { Result } from '../../foundation/lib/controllers/controller.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { manifestRecords } from '../../images/registry/records.ts';
 import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
-import { updatePolicyRecords, updateStateRecords } from '../../stacks/deploys/update-records.ts';
+import { updatePolicyRecords, updateStateRecords } from '../../stacks/deploys/image-update-records.ts';
 import type { ResolvedImage } from '../../workloads/apps/api.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';

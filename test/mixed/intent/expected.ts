@@ -187,7 +187,7 @@ export class Expectations {
         backup.stack === stack && backup.cause !== 'upload' && !before.facts.has(`mesh backup ${backup.id}`);
       const isFromBefore = isUnchanged || (only?.route === 'restoreStack' && backup.cause === 'restore');
       // A failed deploy can leave its files as the source. A restore brings back the last good deploy instead.
-      const hasFailed = before.stacks.get(stack)?.deploy?.state === 'failed';
+      const hasFailed = before.stacks.get(stack)?.deploys?.[0]?.state === 'failed';
       if (isNew && isFromBefore && !hasFailed && !backup.only && !before.facts.has(`${stack} pending-variable`))
         this.#backups.set(backup.id, before.facts);
     }

@@ -15,7 +15,7 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { updatePolicyRecords } from '../../../stacks/deploys/update-records.ts';
+import { updatePolicyRecords } from '../../../stacks/deploys/image-update-records.ts';
 import { noSuchStack, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { copyNameOf, updateOperation } from '../../backups/drills/core/decisions.ts';
 import { isDisposable, scheduleOf, updatePolicyOf } from '../../backups/schedules/core/schedules.ts';

@@ -11,7 +11,7 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { serverOf } from '../../../stacks/deploys/core/database-servers.ts';
 import { containerImagesOf, type ImagePin } from '../../../stacks/deploys/core/image-pins.ts';
 import { inventoryOf } from '../../../stacks/deploys/core/inventory.ts';
-import { updateStateRecords } from '../../../stacks/deploys/update-records.ts';
+import { updateStateRecords } from '../../../stacks/deploys/image-update-records.ts';
 import { listDatabases, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { knownVersions, readVersion } from '../../../workloads/apps/core/versions.ts';

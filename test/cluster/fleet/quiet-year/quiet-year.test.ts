@@ -125,6 +125,9 @@ describe('a mesh that is left alone for a year', { timeout: 4 * WAIT_MS }, () =>
     expect((await site.served()).receipts).not.toContain(lateOrder);
     await site.run(`shoal volume switch shop/receipts --to ${copy.id} --yes`);
     await expectEveryOrder();
+    // Shoal keeps the other history until a user deletes it.
+    const replaced = (await volume('receipts')).oldCopies.find(({ expiresAt }) => expiresAt === undefined);
+    await site.run(`shoal volume rm shop/receipts --old-copy ${replaced?.id} --yes`);
   });
 
   it('moves to three new hosts while visitors order', async () => {

@@ -27,7 +27,7 @@ import { abilitiesOf } from '../../../../foundation/hosts/core/host-abilities.ts
 import { activeMember } from '../../../../foundation/hosts/core/members.ts';
 import { outsidePauseOf, resumedAtMs } from '../../../../foundation/hosts/core/outside-pause.ts';
 import { hashHex } from '../../../../foundation/lib/core/hash.ts';
-import { updatePolicyRecords } from '../../../../stacks/deploys/update-records.ts';
+import { updatePolicyRecords } from '../../../../stacks/deploys/image-update-records.ts';
 import { backupRecords } from '../../../../storage/archives/records.ts';
 import { forkOf, noSuchStack, previewParentOf, readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { isStackStopped, stopChangedMs } from '../../../../workloads/apps/core/stopped-stacks.ts';

@@ -15,8 +15,8 @@ import {
 } from '../../../../traffic/network/core/database-links.ts';
 import { attachmentsOf } from '../../../../traffic/network/core/desired-state.ts';
 import { linkRecords } from '../../../../traffic/network/records.ts';
+import { updateStateRecords } from '../../image-update-records.ts';
 import { adoptedProjectRecords } from '../../records.ts';
-import { updateStateRecords } from '../../update-records.ts';
 import { containerImagesOf } from '../image-pins.ts';
 import { lastingMountsOf, type Subject, type Trap } from './trap.ts';
 
