@@ -120,6 +120,8 @@ export class Site {
     await this.idle();
     this.month += 1;
     await Promise.all(this.hosts.map((host) => this.cluster.script('stop', host, 'agent')));
+    // The lock of an interrupted restic expires after 30 minutes, but restic keeps the real time.
+    await this.run('rm -f main/locks/*');
     await this.#moveDatabaseClock();
     await moveClocks(this.#folder, this.month * DAYS_PER_MONTH);
     await Promise.all(this.hosts.map((host) => this.cluster.script('start', host, 'agent')));
