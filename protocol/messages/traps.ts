@@ -3,7 +3,7 @@ export const traps = {
   'traps.first-start':
     '{name} reads {variables} only when it creates its data, so make the same change in the database first, or clients that use the new value are locked out.',
   'traps.failed-image':
-    '{name} gets {image} ({digest}), which has failed as an update. See why with: shoal stack updates ls {stack}',
+    '{name} gets {image} ({digest}), which has failed as an update for the reason that this command shows: shoal stack updates ls {stack}',
   'traps.major-version':
     'Version {to} of {name} may not open data from version {from}, so dump the data and load it into a new volume instead.',
   'traps.unpinned-version':
