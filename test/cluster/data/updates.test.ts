@@ -49,7 +49,7 @@ const applications: readonly Application[] = [
     read: GITEA_USER,
     crashing: ['exec gosu git gitea web --removed-option', /removed-option/],
     // It is healthy, on a new and empty database.
-    dataBreaking: ['export GITEA__database__PATH=/data/gitea/moved.db', /check command of app exited.*404/s],
+    dataBreaking: ['export GITEA__database__PATH=/data/gitea/moved.db', /check command of app failed.*404/s],
   },
   {
     stack: 'wordpress',
