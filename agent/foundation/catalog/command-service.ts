@@ -18,7 +18,7 @@ const STEWARD_BUDGET_MS = 12_000;
 const RELAYS_MAX = 2;
 const RETRY_PAUSE_MS = 250;
 
-/** The commands that give somebody a way in, which would outlast the revoked credential that has sent them. */
+/** The commands that create credentials or grant access. Their effect would remain after the revocation of the sender has arrived. */
 const GRANTING: ReadonlySet<string> = new Set<AnyCommand['kind']>([
   'access-token.create',
   'invitation.accept',
