@@ -32,7 +32,9 @@ export class OutputCache {
   /** Returns unmasked text. If it cannot be read in time, returns what was read before, or an empty string. */
   of(problem: FoundProblem): Promise<string> {
     const { clock } = this.#deps;
-    const key = `${problem.id} ${problem.since}`;
+    const { id, since, output } = problem;
+    // The problem of a cron job outlasts its runs.
+    const key = [id, since, output && 'run' in output ? output.run.id : ''].join(' ');
     const known = this.#known.get(key);
     if (known !== undefined && known.untilMs > clock.monotonicMs()) return known.text;
     const text = new Promise<string>((resolve) => {

@@ -9,7 +9,10 @@ import { runsOf } from '../../workloads/apps/core/runs.ts';
 import { lastTickRecords, runRecords } from '../../workloads/apps/records.ts';
 import { openMissOf } from './core/run-progress.ts';
 
-/** Finds the runs that have failed. A cron job has that problem until a later run has a result, so a run in progress does not hide it. */
+/**
+ * Finds the runs that have failed. A job has that problem until a later run has a result, so a run in progress does not hide it.
+ * Any number of failed runs of a cron job is one problem, so that a job that fails every minute causes one alert.
+ */
 export function* findFailedRuns({ records, ageMs }: CheckedState): Generator<Finding> {
   const results = records
     .list(runRecords.prefix())
@@ -22,9 +25,9 @@ export function* findFailedRuns({ records, ageMs }: CheckedState): Generator<Fin
     if ('stackOperationId' in (readOperation(records, run.operationId) ?? {})) continue;
     const job = readApp(records, stack, app);
     const isRepeated = job?.cron !== undefined && !job.cron.suspended;
-    yield {
+    const isOver = run !== latest.get(job?.uid ?? '') || (!isRepeated && ageMs(at) > FAILURE_LISTED_MS);
+    const finding: Finding = {
       kind: 'job.failed',
-      key: `${appUid}/${id}`,
       stack,
       app,
       message: msg('problems.job-failed', { id, app: `${stack}/${app}` }),
@@ -32,9 +35,10 @@ export function* findFailedRuns({ records, ageMs }: CheckedState): Generator<Fin
       output: { run },
       next: { operation: 'readRunLogs', params: { stack, app, run: id } },
       version: run.version,
-      at,
-      isOver: run !== latest.get(job?.uid ?? '') || (!isRepeated && ageMs(at) > FAILURE_LISTED_MS),
     };
+    const isOfCronJob = job?.cron !== undefined || run.scheduledAt !== undefined;
+    if (!isOfCronJob) yield { ...finding, key: `${appUid}/${id}`, at, isOver };
+    else if (!isOver) yield finding;
   }
 }
 

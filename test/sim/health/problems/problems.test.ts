@@ -12,6 +12,7 @@ import { composeWith, onShop, url } from '../../stacks/deploys/git-scenario.ts';
 import { stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { cutPower } from '../../storage/standbys/scenario.ts';
 import { data } from '../../storage/volumes/scenario.ts';
+import { messagesOn } from '../expiry/expiry-scenario.ts';
 import { alertsAre, kindsOn, MINUTE_MS, notifiedKinds } from '../notifications/alert-scenario.ts';
 import { admin, listFor } from './list-problems.ts';
 
@@ -125,6 +126,23 @@ it('shows the output of a failed run to developers, without its secrets, and not
     expect(shown[0]?.evidence?.detail).toMatch(/refused \$\{API_TOKEN\} at db:\/\/\[removed\]@db/);
     expect(hidden).toMatchObject([{ detail: shown[0]?.detail, next: shown[0]?.next }]);
     expect(JSON.stringify(hidden)).not.toContain('refused');
+  }));
+
+it('sends one message for a cron job that keeps failing, and one when it works again', () =>
+  onMesh({ hosts: 1 }, async (mesh) => {
+    const messages = await messagesOn(mesh);
+    const schedule = (command: string) =>
+      deployed(mesh, 1, {
+        ...deployOf('tick', 1, { command: ['sh', '-c', command] }),
+        mode: 'cron',
+        schedule: '* * * * *',
+      });
+    await schedule('exit 3');
+    await mesh.advance(15 * MINUTE_MS);
+    expect(messages).toEqual(['firing job.failed']);
+    await schedule('exit 0');
+    await mesh.advance(5 * MINUTE_MS);
+    expect(messages).toEqual(['firing job.failed', 'resolved job.failed']);
   }));
 
 it.each(['first', 'later'])('shows no secret that only a failed %s deploy had', (which) =>

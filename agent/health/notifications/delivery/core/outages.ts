@@ -57,9 +57,9 @@ export function explains(loss: Loss, alert: TrackedAlert, { ageMs }: Situation):
   const hadApp = loss.apps.includes(`${stack}/${app}`);
   const data = loss.volumes.filter(({ role }) => role !== 'standby');
   if (kind === 'volume.fenced') return true;
+  if (kind === 'job.failed') return !isReported && hadApp;
   // A failover that happens later loses data, which must not wait for the host to return.
-  if (isFailure(alert))
-    return !isReported && (kind === 'job.failed' ? hadApp : /^volume\.fail/.test(kind) && data.some(isIn(stack)));
+  if (isFailure(alert)) return !isReported && /^volume\.fail/.test(kind) && data.some(isIn(stack));
   if (hostEffects.test(kind)) return hostId === loss.hostId;
   const isEarly =
     Math.abs(alert.sinceMs - loss.alert.sinceMs) < EFFECT_BEGINS_MS &&
