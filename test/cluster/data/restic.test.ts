@@ -94,7 +94,7 @@ describe.each(versions)('the $version restic', { timeout: 300_000 }, ({ version,
     const request = { source: { dockerName: `${version}-a` }, path: '/volumes/shop/data@1', tags: ['a=b'] };
     const { snapshotId, addedBytes } = await restic.backUp(sftp, request, signal);
     expect(addedBytes).toBeLessThan(4 * MiB);
-    await restic.restoreVolume(sftp, { id: snapshotId, path: request.path }, `${version}-b`, signal);
+    await restic.restoreVolume(sftp, { id: snapshotId, path: request.path, isLocking: true }, `${version}-b`, signal);
     expect(sh(target, LISTING)).toBe(sh(source, LISTING));
     expect(statSync(join(target, 'sparse')).blocks * 512).toBeLessThan(10 * MiB);
   });

@@ -12,7 +12,7 @@ import { ResticId } from '../../../../../protocol/schemas/data/backups/stored-da
 import { tryJson } from '../../../../foundation/lib/core/try-json.ts';
 import { parseSftp } from './address.ts';
 import { findRestic, locate, PROGRAM_FOLDERS } from './find-programs.ts';
-import type { BackupRequest, BackupResult, Repository, Restic, ResticSnapshot } from './restic.ts';
+import type { BackupRequest, BackupResult, Repository, Restic, ResticSnapshot, RestoreRequest } from './restic.ts';
 import { ResticContainers, type ResticOptions, type ResticRun } from './restic-containers.ts';
 import { resticError } from './restic-errors.ts';
 
@@ -166,23 +166,16 @@ export class ContainerRestic implements Restic {
 
   async restoreVolume(
     repository: Repository,
-    snapshot: Pick<ResticSnapshot, 'id' | 'path'>,
+    request: RestoreRequest,
     dockerName: string,
     signal: AbortSignal,
   ): Promise<void> {
-    const snapshotId = snapshot.id;
+    const { id: snapshotId, isLocking } = request;
     // Anyone who has the passphrase of a target can write its manifests.
-    const { path } = repository.served ? snapshot : await this.#find(repository, snapshotId, signal);
+    const { path } = repository.served ? request : await this.#find(repository, snapshotId, signal);
     if (!VOLUME_PATH.test(path)) throw missingSnapshot(repository, snapshotId);
     const mount = { source: await this.#pathOf(dockerName, signal), target: `/restore${path}`, isWritable: true };
-    // The lock keeps a prune out. A restore must also work with read-only keys, a full server, and the lock of a lost mesh.
-    const canLock =
-      repository.served === undefined &&
-      (await this.open(repository, true, signal).then(
-        () => true,
-        () => false,
-      ));
-    const args = ['restore', '--quiet', '--target=/restore', ...(canLock ? [] : ['--no-lock']), snapshotId];
+    const args = ['restore', '--quiet', '--target=/restore', ...(isLocking ? [] : ['--no-lock']), snapshotId];
     await this.#text(repository, { args, mount, ...TRANSFER }, signal);
   }
 

@@ -9,7 +9,7 @@ import type { Clock } from '../../../../foundation/lib/clock.ts';
 import { pause } from '../../../../foundation/lib/pause.ts';
 import { type FakeVolumeFiles, tarOfFiles } from '../../../../storage/volumes/volume-files-fake.ts';
 import { pathWithin } from '../file-paths.ts';
-import type { BackupRequest, BackupResult, Repository, Restic, ResticSnapshot } from './restic.ts';
+import type { BackupRequest, BackupResult, Repository, Restic, ResticSnapshot, RestoreRequest } from './restic.ts';
 import { resticError } from './restic-errors.ts';
 import { FakeServedRepository, type FakeSnapshot } from './served-repository-fake.ts';
 
@@ -185,7 +185,7 @@ export class FakeRestic implements Restic {
 
   async restoreVolume(
     repository: Repository,
-    { id }: Pick<ResticSnapshot, 'id'>,
+    { id, isLocking }: RestoreRequest,
     dockerName: string,
     signal: AbortSignal,
   ): Promise<void> {
@@ -203,11 +203,7 @@ export class FakeRestic implements Restic {
       if (this.server.fault === 'damaged') throw resticError(repository.address, 'ciphertext verification failed');
       for (const [path, text] of files) this.#files(dockerName).set(path, text);
     };
-    const canLock = await this.open(repository, true, signal).then(
-      () => true,
-      () => false,
-    );
-    return canLock ? this.#locked(repository, false, this.transferMs, signal, restore) : restore();
+    return isLocking ? this.#locked(repository, false, this.transferMs, signal, restore) : restore();
   }
 
   forget(repository: Repository, snapshotIds: readonly string[], signal: AbortSignal): Promise<void> {

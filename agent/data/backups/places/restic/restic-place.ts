@@ -22,7 +22,7 @@ import type { Content, Place, PutOptions, Transfer } from '../place.ts';
 import { IndexedTar } from '../tar/indexed-tar.ts';
 import type { TarIndexes } from '../tar/tar-index.ts';
 import { isVolumeTar, paths, tagsOf } from './layout.ts';
-import type { BackupRequest, BackupResult, Repository } from './restic.ts';
+import type { BackupRequest, BackupResult, Repository, Restic, RestoreRequest } from './restic.ts';
 
 const MEASURE_MS = 2_000;
 /** A volume is measured for at most one part in this many of the time. */
@@ -176,7 +176,7 @@ export class ResticPlace implements Place {
     const reporting = onProgress && this.#report(dockerName, onProgress, AbortSignal.any([signal, ended.signal]));
     const prune = catalog.runningOperations().find(({ kind }) => kind === 'backup-prune' && ref.place !== IN_MESH);
     try {
-      await restic.restoreVolume(repository, { id: ref.snapshotId, path: ref.path }, dockerName, signal);
+      await restoreWithLockIfPossible(restic, repository, { id: ref.snapshotId, path: ref.path }, dockerName, signal);
     } catch (cause) {
       if (prune === undefined || !(cause instanceof ShoalError) || signal.aborted) throw cause;
       const message = msg('archives.during-prune', { id: prune.id, reason: cause.codedMessage });
@@ -196,6 +196,31 @@ export class ResticPlace implements Place {
       if (usage !== undefined) onProgress(usage.sizeBytes);
       delayMs = Math.max(MEASURE_MS, MEASURE_SHARE * (clock.monotonicMs() - startMs));
     }
+  }
+}
+
+/**
+ * The lock keeps a prune out. A restore must also work with read-only keys, a full server, and the lock of a lost mesh.
+ * The daily check can lock the repository at any moment, also between the probe and the restore.
+ */
+async function restoreWithLockIfPossible(
+  restic: Restic,
+  repository: Repository,
+  request: RestoreRequest,
+  dockerName: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const isLocking =
+    repository.served === undefined &&
+    (await restic.open(repository, true, signal).then(
+      () => true,
+      () => false,
+    ));
+  try {
+    await restic.restoreVolume(repository, { ...request, isLocking }, dockerName, signal);
+  } catch (error) {
+    if (!(error instanceof ShoalError) || error.code !== 'in-progress') throw error;
+    await restic.restoreVolume(repository, request, dockerName, signal);
   }
 }
 

@@ -66,6 +66,11 @@ export interface BackupResult {
   readonly addedBytes: number;
 }
 
+export interface RestoreRequest extends Pick<ResticSnapshot, 'id' | 'path'> {
+  /** Takes a lock, which keeps a prune out. If the repository is locked, the restore fails before it writes anything. */
+  readonly isLocking?: boolean;
+}
+
 /**
  * Runs restic on this host. It needs Docker, but no agent. Methods that only read take no lock, so they work with read-only keys.
  *
@@ -96,7 +101,7 @@ export interface Restic {
    */
   restoreVolume(
     repository: Repository,
-    snapshot: Pick<ResticSnapshot, 'id' | 'path'>,
+    request: RestoreRequest,
     dockerName: string,
     signal: AbortSignal,
   ): Promise<void>;
