@@ -1,4 +1,6 @@
+import { ShoalError } from '../../../protocol/errors.ts';
 import type { Clock } from '../lib/clock.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 import { pause } from '../lib/pause.ts';
 import type { Engine, EngineContainer, EngineEvent, Exec, ExecRequest } from './engine.ts';
 import { MissedChecks } from './missed-checks.ts';
@@ -6,7 +8,10 @@ import { MissedChecks } from './missed-checks.ts';
 /** A pause waits this long for the execs that Docker is still starting. */
 const EXEC_START_MS = 5_000;
 const EXEC_POLL_MS = 50;
+/** A pause keeps this far from the moment at which Docker starts a health check, or a quarter of a short interval. */
+const CHECK_MARGIN_MS = 500;
 const RECENT_EXECS_MAX = 256;
+const RESUMED_MAX = 256;
 const NEVER = new AbortController().signal;
 
 type Paused = Pick<EngineContainer, 'engineId' | 'name' | 'labels'>;
@@ -28,6 +33,8 @@ export class BriefPauses {
 
   /** The latest execs that may not run yet. Docker confirms a start early, and reports its failure only as the exec's output. */
   readonly #recentExecs = new Set<RecentExec>();
+  /** When each container's last pause ended, which restarts the interval of its health check. */
+  readonly #resumedAtMs = new Map<string, number>();
   readonly #clock: Clock;
   readonly #checks: MissedChecks;
 
@@ -80,7 +87,12 @@ export class BriefPauses {
       [Symbol.dispose]: () => {
         for (const container of containers) this.#active.delete(container);
         resolve();
-        for (const { engineId } of containers) void this.#checks.check(engineId, 'overdue');
+        for (const { engineId } of containers) {
+          this.#resumedAtMs.delete(engineId);
+          this.#resumedAtMs.set(engineId, this.#clock.nowMs());
+          void this.#checks.check(engineId, 'overdue');
+        }
+        dropOldest(this.#resumedAtMs, RESUMED_MAX);
       },
     };
   }
@@ -90,7 +102,10 @@ export class BriefPauses {
     return this.#checks.check(engineId, 'early');
   }
 
-  /** Waits for the execs that are starting in hidden containers, because a pause would make them fail. */
+  /**
+   * Waits until no process is starting in hidden containers, and no health check is about to. A pause makes such a process fail.
+   * Worse, if it freezes `runc exec` half-way, Docker 20.10 cannot resume the container until that process is killed.
+   */
   async awaitExecs(containers: readonly Paused[]): Promise<void> {
     const endMs = this.#clock.monotonicMs() + EXEC_START_MS;
     for (const exec of this.#recentExecs) {
@@ -101,6 +116,8 @@ export class BriefPauses {
       while (this.#clock.monotonicMs() < endMs && (await isStarting())) await pause(this.#clock, EXEC_POLL_MS, NEVER);
       this.#recentExecs.delete(exec);
     }
+    const isAnyBusy = async () => (await Promise.all(containers.map((each) => this.#isBusy(each)))).includes(true);
+    while (this.#clock.monotonicMs() < endMs && (await isAnyBusy())) await pause(this.#clock, EXEC_POLL_MS, NEVER);
   }
 
   /** Pauses a container without an event. */
@@ -129,6 +146,17 @@ export class BriefPauses {
       });
       if (done !== undefined) return done.result;
     }
+  }
+
+  async #isBusy({ engineId }: Paused): Promise<boolean> {
+    const check = await this.#real.healthcheckOf(engineId, NEVER).catch((error: unknown) => {
+      if (!(error instanceof ShoalError && error.code === 'not-found')) throw error;
+    });
+    if (check !== undefined) {
+      const dueMs = Math.max(check.lastRun.atMs, this.#resumedAtMs.get(engineId) ?? 0) + check.intervalMs;
+      if (Math.abs(dueMs - this.#clock.nowMs()) < Math.min(CHECK_MARGIN_MS, check.intervalMs / 4)) return true;
+    }
+    return this.#real.hasStartingExec(engineId, NEVER);
   }
 
   async #exec(container: string, request: ExecRequest, signal: AbortSignal): Promise<Exec> {

@@ -583,6 +583,10 @@ export class FakeEngine implements Engine {
     return this.#call('isExecStarting', 0, signal, () => false);
   }
 
+  hasStartingExec(_engineId: string, signal: AbortSignal): Promise<boolean> {
+    return this.#call('hasStartingExec', 0, signal, () => false);
+  }
+
   endExec(execId: string, signal: AbortSignal): Promise<void> {
     return this.#call('endExec', 0, signal, () => {
       for (const { execs } of this.#entries.values())

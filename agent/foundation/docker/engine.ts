@@ -419,6 +419,8 @@ export interface Engine {
   exec(engineId: string, request: ExecRequest, signal: AbortSignal): Promise<Exec>;
   /** Checks whether Docker is still starting a process. `exec` can return before that has succeeded or failed. */
   isExecStarting(execId: string, signal: AbortSignal): Promise<boolean>;
+  /** Checks whether Docker is starting any process in a container, such as a health check. Returns false if the container is gone. */
+  hasStartingExec(engineId: string, signal: AbortSignal): Promise<boolean>;
   /** Exports a container without pausing it. @throws ShoalError not-found */
   exportContainer(engineId: string, signal: AbortSignal): Promise<ContainerExport>;
   /** Ends a process by its exec id, as {@link Exec.kill} does. Succeeds if the process has ended or is unknown. */

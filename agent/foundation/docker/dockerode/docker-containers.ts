@@ -12,6 +12,7 @@ import { endExec } from './exec-end.ts';
 import type { ContainerStorage } from './storage.ts';
 import { storageOf } from './storage.ts';
 
+const EXECS_INSPECTED = 32;
 /** Added to the grace period to get the timeout of a stop. */
 const STOP_EXTRA_MS = 10_000;
 const INSPECT_CONCURRENCY = 8;
@@ -165,9 +166,24 @@ export class DockerContainers {
   }
 
   async isExecStarting(execId: string, signal: AbortSignal): Promise<boolean> {
-    const exec = this.#docker.getExec(execId);
-    const found = await this.#client.read(signal, (abortSignal) => exec.inspect({ abortSignal })).catch(ignoreNotFound);
+    const found = await this.#inspectExec(execId, signal);
     return found?.Pid === 0 && found.ExitCode === null;
+  }
+
+  async hasStartingExec(engineId: string, signal: AbortSignal): Promise<boolean> {
+    const container = this.#docker.getContainer(engineId);
+    const info = await this.#client
+      .read(signal, (abortSignal) => container.inspect({ abortSignal }))
+      .catch(ignoreNotFound);
+    const ids = (info?.ExecIDs ?? []).slice(0, EXECS_INSPECTED);
+    const execs = await Promise.all(ids.map((id) => this.#inspectExec(id, signal)));
+    // An exec that nobody has started has no process either, but it is not running.
+    return execs.some((each) => each?.Running && each.Pid === 0);
+  }
+
+  #inspectExec(execId: string, signal: AbortSignal): Promise<Docker.ExecInspectInfo | undefined> {
+    const exec = this.#docker.getExec(execId);
+    return this.#client.read(signal, (abortSignal) => exec.inspect({ abortSignal })).catch(ignoreNotFound);
   }
 
   async endExec(execId: string, signal: AbortSignal): Promise<void> {

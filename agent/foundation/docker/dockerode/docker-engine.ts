@@ -142,6 +142,10 @@ export class DockerEngine implements Engine {
     return this.#containers.exec(engineId, request, signal);
   }
 
+  hasStartingExec(engineId: string, signal: AbortSignal): Promise<boolean> {
+    return this.#containers.hasStartingExec(engineId, signal);
+  }
+
   isExecStarting(execId: string, signal: AbortSignal): Promise<boolean> {
     return this.#containers.isExecStarting(execId, signal);
   }

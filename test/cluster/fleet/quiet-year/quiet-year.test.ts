@@ -35,7 +35,7 @@ beforeEach(({ skip, onTestFailed }) => {
 });
 
 afterAll(async () => {
-  console.log(site?.smtp.mails.map(({ subject }) => subject).join('\n'));
+  console.log(site?.smtp.mails.map(({ text }) => text).join('\n'));
   await cleanup.disposeAsync();
 }, WAIT_MS);
 

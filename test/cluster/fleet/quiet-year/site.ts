@@ -131,7 +131,8 @@ export class Site {
       const found = await image();
       return found?.digest === digest || (found?.newDigest === digest && found.state === 'skipped');
     };
-    await waitFor(`the update of month ${this.month}`, hasTried, WAIT_MS);
+    // Shoal tries an update again 10 minutes after a passing failure.
+    await waitFor(`the update of month ${this.month}`, hasTried, 2 * WAIT_MS);
     console.log(
       `month ${this.month}, ${this.orders.length} orders, e-mails: ${this.smtp.mails.map(({ subject }) => subject)}`,
     );

@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { BriefPauses } from '../../../../agent/foundation/docker/brief-pauses.ts';
 import { DockerEngine } from '../../../../agent/foundation/docker/dockerode/docker-engine.ts';
@@ -198,6 +199,25 @@ export function volumeFilesSuite(host: RealHost): void {
       do expect(await Promise.all([run(), pause()])).toEqual([0, undefined]);
       while ((await pauses.engine.inspect('busy', signal))?.health !== 'unhealthy');
       await engine.remove('busy', signal);
+    });
+
+    it('resumes a container whose pause was asked for just as its health check starts', async () => {
+      const health = { command: ['true'], intervalMs: 1_000, timeoutMs: 60_000, retries: 3, startPeriodMs: 0 };
+      const limits = { memoryLimitBytes: 0, cpuMilli: 0, stopGraceMs: 0, logMaxBytes: MiB };
+      const empty = { env: {}, labels: {}, ports: [], volumes: [], files: [] };
+      const request = { name: 'due', image: 'shoal-test:1', command: ['sleep', '600'], health, ...limits, ...empty };
+      const container = { engineId: await engine.create(request, signal), name: 'due', labels: {} };
+      await engine.start('due', signal);
+      const pauses = new BriefPauses(engine, systemClock);
+      // Each pause restarts the interval, so these delays sweep across the start of the next check.
+      for (let offsetMs = -20; offsetMs <= 60; offsetMs += 10) {
+        await delay(health.intervalMs + offsetMs);
+        using _hidden = pauses.hide([container]);
+        await pauses.awaitExecs([container]);
+        await pauses.pause(container.engineId, signal);
+        await engine.unpause(container.engineId, signal);
+      }
+      await engine.remove('due', signal);
     });
 
     it('refuses a wrong ticket, and fails when the receiver ends', async () => {

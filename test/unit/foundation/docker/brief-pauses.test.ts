@@ -70,3 +70,33 @@ it.each([
   await clock.advance(10_000);
   expect(await waitedMs).toBe(expectedMs);
 });
+
+it.each([
+  ['for a health check that is about to start', 24_800, 200],
+  ['not for a health check that is still far off', 20_000, 0],
+])('waits %s before a pause', async (_, afterMs, expectedMs) => {
+  const { clock, real, pauses, container } = await withContainer('true');
+  const waitedMs = async () => {
+    await clock.advance(afterMs);
+    const startMs = clock.monotonicMs();
+    const endMs = pauses.awaitExecs([container]).then(() => clock.monotonicMs());
+    await clock.advance(1_000);
+    return (await endMs) - startMs;
+  };
+  expect(await waitedMs()).toBe(expectedMs);
+  {
+    using _hidden = pauses.hide([container]);
+    await pauses.pause(container.engineId, signal);
+    await real.unpause(container.engineId, signal);
+  }
+  expect(await waitedMs(), 'a pause restarts the interval').toBe(expectedMs);
+});
+
+it('waits for a process that someone else is starting', async () => {
+  const { clock, real, pauses, container } = await withContainer('true');
+  const startMs = clock.monotonicMs();
+  vi.spyOn(real, 'hasStartingExec').mockImplementation(async () => clock.monotonicMs() - startMs < 1_000);
+  const waitedMs = pauses.awaitExecs([container]).then(() => clock.monotonicMs() - startMs);
+  await clock.advance(10_000);
+  expect(await waitedMs).toBe(1_000);
+});
