@@ -1,4 +1,5 @@
 import { connect, isIPv6 } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import { rootCertificates } from 'node:tls';
 import { type AllowList, allowsDestination } from '../../../protocol/foundation/egress.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
@@ -43,7 +44,7 @@ export const sendMail: SendMail = async (server, { to, subject, text, allowList 
     return { stage: 'server', reason: msg('access.destination-not-listed', { host, port: String(port) }) };
   const { createTransport } = await import('nodemailer');
   // The library's timeouts are for each step. Only a socket of our own limits the whole exchange.
-  const socket = connect({ host, port, signal: AbortSignal.timeout(TIMEOUT_MS) });
+  const socket = addAbortSignal(AbortSignal.timeout(TIMEOUT_MS), connect({ host, port }));
   try {
     await new Promise((done, fail) => socket.once('connect', done).on('error', fail));
     const { rejected, rejectedErrors } = await createTransport({

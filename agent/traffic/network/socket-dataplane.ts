@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { BridgePort, BuildGuard } from './core/build-rules.ts';
@@ -88,7 +89,7 @@ export class SocketDataplane implements Dataplane {
   }
 
   async #call<T>(request: ControlRequest, signal: AbortSignal, timeoutMs = READ_TIMEOUT_MS): Promise<T> {
-    const socket = connect({ path: this.#path, signal });
+    const socket = addAbortSignal(signal, connect({ path: this.#path }));
     socket.setTimeout(timeoutMs, () => socket.destroy(new Error('ETIMEDOUT')));
     let response: ControlResponse<T>;
     try {

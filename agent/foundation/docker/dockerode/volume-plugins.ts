@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFile, stat } from 'node:fs/promises';
 import { request } from 'node:http';
 import { connect } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import type { PluginState } from '../../../../protocol/schemas/storage/volume-plugin.ts';
 
 /*
@@ -53,7 +54,7 @@ export function probeAddress(address: string, stopped: AbortSignal, timeoutMs = 
   const url = URL.parse(address);
   if (url === null) return Promise.resolve('missing');
   const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
-  const socket = connect({ host: url.hostname.replace(/^\[|\]$/g, ''), port, signal });
+  const socket = addAbortSignal(signal, connect({ host: url.hostname.replace(/^\[|\]$/g, ''), port }));
   socket.on('connect', () => resolve('ready')).on('error', onError);
   return promise.finally(() => socket.destroy());
 }

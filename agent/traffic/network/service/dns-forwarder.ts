@@ -2,6 +2,7 @@ import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect, isIP, isIPv6 } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import { contains } from '../../../../protocol/foundation/ipv4.ts';
 import { containerRangesIn, readRouteTable } from '../../../foundation/lib/route-table.ts';
 import { DNS_PORT, frame, rcodeOf, rcodes, readFrames, type Transport } from './dns-message.ts';
@@ -42,7 +43,7 @@ async function* overUdp(server: string, query: Buffer, signal: AbortSignal): Asy
 }
 
 function overTcp(server: string, query: Buffer, signal: AbortSignal): AsyncGenerator<Buffer> {
-  const socket = connect({ host: server, port: DNS_PORT, signal });
+  const socket = addAbortSignal(signal, connect({ host: server, port: DNS_PORT }));
   socket.write(frame(query));
   return readFrames(socket);
 }

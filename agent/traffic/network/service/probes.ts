@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOfError } from '../../../../protocol/errors.ts';
 import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
@@ -20,7 +21,7 @@ export async function isReachable(gateway: string): Promise<boolean> {
   const attempt = async (delayMs: number): Promise<void> => {
     await sleep(delayMs, undefined, { signal });
     await new Promise((resolve, reject) => {
-      connect({ host: gateway, port: 53, signal })
+      addAbortSignal(signal, connect({ host: gateway, port: 53 }))
         .on('connect', resolve)
         .on('error', (error: NodeJS.ErrnoException) => (error.code === 'ECONNREFUSED' ? resolve(0) : reject(error)));
     });

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import { run } from './run.ts';
 
 /** The connections in one filter of `ss`, which is also the number of sockets that are open at a time. */
@@ -51,6 +52,9 @@ async function closeSockets(namespace: string | undefined, flows: readonly Flow[
  */
 function provokeReset({ source, sourcePort, target, targetPort }: Flow): Promise<unknown> {
   const signal = AbortSignal.timeout(REPLY_MS);
-  const socket = connect({ host: source, port: sourcePort, localAddress: target, localPort: targetPort, signal });
+  const socket = addAbortSignal(
+    signal,
+    connect({ host: source, port: sourcePort, localAddress: target, localPort: targetPort }),
+  );
   return new Promise((resolve) => socket.on('error', resolve).on('close', resolve));
 }
