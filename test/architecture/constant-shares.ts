@@ -58,7 +58,7 @@ export const notShared = {
     blobs/piece-signer:BLOBS_MAX registry/prefetch:IMAGES_MAX registry/registry-gate:SESSIONS_MAX registry/sent-blobs:REMEMBERED_MAX
     registry/upstream-images:RESOLVED_MAX ingress/traffic-monitor:SKIPPED_MAX mesh/stream-pool:IDLE_STREAMS_MAX runtime/record-feed:IMAGES_MAX
     logs/log-sources:VOLUME_POSITIONS_MAX
-    docker/brief-pauses:RECENT_EXECS_MAX lib/fatal-keys:KEYS_MAX
+    docker/brief-pauses:RECENT_EXECS_MAX docker/brief-pauses:RESUMED_MAX lib/fatal-keys:KEYS_MAX
     runtime/bidder:UNAWARDED_MAX runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX`,
   'applies to one stack, team or user': `
     backups/start-backup:QUEUED_MAX backups/log-receiver:FLUSHES_MAX backups/log-reader:HISTORY_BYTES_MAX backups/frames:LOG_WRITE_BYTES_MAX
