@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { walArchiveOf } from '../../../../agent/data/backups/wal/core/chains.ts';
 import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
 import { backupRecords } from '../../../../agent/storage/archives/records.ts';
@@ -104,7 +105,11 @@ it.for([{}, { only: ['db'] }])('restores into a new cluster, and undoes that fro
   withSite(async (site) => {
     site.primary().files.set('rows', 'old');
     await site.backUp();
+    const backedUpMs = site.mesh.clock.nowMs();
     await site.writeElsewhere('newest');
+    const archive = () => walArchiveOf(catalogViewOf(site.live().services.catalog), { stack: 'team', name: 'db' });
+    const isArchived = () => (archive().chains.at(-1)?.end.completeMs ?? 0) > backedUpMs;
+    await site.mesh.until('archived log that is newer than the backup', isArchived, 600_000);
     const before = site.patroni.replicas.map(({ files }) => files);
     expect(await site.noticesOf(request)).toMatch(
       /^The log archive of team.db reaches[^\n]*\nDatabase team.db starts on the restored data[^\n]*lists the new range\.$/,
