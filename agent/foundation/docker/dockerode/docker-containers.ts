@@ -177,7 +177,7 @@ export class DockerContainers {
       .catch(ignoreNotFound);
     const ids = (info?.ExecIDs ?? []).slice(0, EXECS_INSPECTED);
     const execs = await Promise.all(ids.map((id) => this.#inspectExec(id, signal)));
-    // An exec that nobody has started has no process either, but it is not running.
+    // An exec that was created but never started also has PID 0. `Running` is false for it.
     return execs.some((each) => each?.Running && each.Pid === 0);
   }
 
