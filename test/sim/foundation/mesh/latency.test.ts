@@ -35,8 +35,13 @@ describe('a change is visible everywhere within a second, with at most 5 copies 
 });
 
 describe('concurrent broadcasts do not disconnect the tree', () => {
-  it.each(seedsFor(505, 20))('3 members: no change waits for repair, seed %i', (seed) => {
-    const mesh = new MeshWorld({ seed, members: 3, network: calmNetwork, isSettled: true });
+  const cases = [
+    ...seedsFor(505, 5).map((seed) => ({ members: 3, seed })),
+    ...seedsFor(505, 5).map((seed) => ({ members: 5, seed })),
+    ...seedsFor(505, 1).map((seed) => ({ members: 12, seed })),
+  ];
+  it.each(cases)('$members members: no change waits for repair, seed $seed', ({ members, seed }) => {
+    const mesh = new MeshWorld({ seed, members, network: calmNetwork, isSettled: true });
     const { world } = mesh;
     runSeed(seed, file, world.trace, () => {
       for (let round = 0; round < 150; round++) {

@@ -28,12 +28,12 @@ const change = (sequence: number, sizeBytes = 10): Delta => ({
 const packet = (delta: Delta, hops = 1): GossipMessage => ({ type: 'delta', id: deltaId(delta), hops, delta });
 
 /** Creates a member with neighbours, of which those in `tree` are eager. */
-function bench(peers: readonly HostId[], tree: readonly HostId[] = peers) {
+function bench(peers: readonly HostId[], tree: readonly HostId[] = peers, fixed: readonly HostId[] = []) {
   const state = createGossip();
   const at = { nowMs: 0 };
   const step = (event: GossipEvent): GossipEffect[] => gossipStep(state, event, { ...at, rng: () => 0 });
   const hear = (from: HostId, message: GossipMessage): GossipEffect[] => step({ type: 'message', from, message });
-  step({ type: 'neighbours', peers, tree });
+  step({ type: 'neighbours', peers, tree, fixed });
   return {
     state,
     step,
@@ -105,17 +105,25 @@ describe('the broadcast tree', () => {
     expect(links(state)).toEqual({ eager: [a], lazy: [b] });
   });
 
+  it('never prunes a fixed link, whichever side asks', () => {
+    const { state, pass, hear } = bench([a, b, c], [a, b], [c]);
+    pass(a, change(1));
+    expect(sends(hear(c, packet(change(1))))).toEqual([]);
+    expect(sends(hear(c, { type: 'prune' }))).toEqual(['graft to c']);
+    expect(links(state)).toEqual({ eager: [a, b, c], lazy: [] });
+  });
+
   it('reconnects after an eager peer is gone', () => {
     const { state, step, hear } = bench([a, b, c, d], [b, c]);
     hear(b, { type: 'prune' });
-    step({ type: 'neighbours', peers: [a, b, d], tree: [a, b] });
+    step({ type: 'neighbours', peers: [a, b, d], tree: [a, b], fixed: [] });
     expect(links(state)).toEqual({ eager: [a, b], lazy: [d] });
   });
 
   it('keeps its eager and lazy sets when a neighbour is added', () => {
     const { state, step, hear } = bench([a, b], [a, b]);
     hear(b, { type: 'prune' });
-    step({ type: 'neighbours', peers: [a, b, c, d], tree: [a, c] });
+    step({ type: 'neighbours', peers: [a, b, c, d], tree: [a, c], fixed: [] });
     expect(links(state)).toEqual({ eager: [a, c], lazy: [b, d] });
   });
 });

@@ -1,6 +1,7 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
 import type { Context } from '../../../lib/core/context.ts';
 import { pickSome } from '../../../lib/core/order.ts';
+import type { Neighbours } from '../membership/neighbours.ts';
 import type { Delta, GossipMessage } from '../messages.ts';
 import { deltaId } from './delta-id.ts';
 import { gossipLimits } from './gossip-limits.ts';
@@ -18,6 +19,8 @@ export interface GossipState {
   readonly eager: Set<HostId>;
   /** Lazy peers receive only `ihave` announcements. */
   readonly lazy: Set<HostId>;
+  /** The eager peers that are never pruned. */
+  fixed: ReadonlySet<HostId>;
   readonly seen: SeenChanges;
   readonly missing: Map<string, Missing>;
   /** When a `prune` was last sent to or received from each peer. */
@@ -29,8 +32,8 @@ export interface GossipState {
 export type GossipEvent =
   | { readonly type: 'tick' }
   | { readonly type: 'message'; readonly from: HostId; readonly message: GossipMessage }
-  /** The overlay changed. `tree` lists the peers that start as eager, which is enough to reach all members. */
-  | { readonly type: 'neighbours'; readonly peers: readonly HostId[]; readonly tree: readonly HostId[] }
+  /** The overlay changed. The peers in `tree` start as eager, which is enough to reach all members. */
+  | ({ readonly type: 'neighbours' } & Neighbours)
   /** Broadcasts a delta that originates at this member. */
   | { readonly type: 'publish'; readonly delta: Delta }
   /** Forwards a delivered delta that was found to be current. */
@@ -58,6 +61,7 @@ export function createGossip(): GossipState {
   return {
     eager: new Set(),
     lazy: new Set(),
+    fixed: new Set(),
     seen: createSeen(),
     missing: new Map(),
     prunedAtMs: new Map(),
@@ -76,7 +80,7 @@ export function gossipStep(state: GossipState, event: GossipEvent, ctx: Context)
     case 'message':
       return onMessage(state, event.from, event.message, ctx);
     case 'neighbours':
-      onNeighbours(state, event.peers, event.tree);
+      onNeighbours(state, event);
       return [];
     case 'publish': {
       const id = deltaId(event.delta);
@@ -97,7 +101,7 @@ function onMessage(state: GossipState, from: HostId, message: GossipMessage, ctx
     case 'graft':
       return onGraft(state, from, message.ids);
     case 'prune':
-      if (isOnlyLink(state, from)) return [{ type: 'send', to: from, message: { type: 'graft', ids: [] } }];
+      if (isNeeded(state, from)) return [{ type: 'send', to: from, message: { type: 'graft', ids: [] } }];
       leaveTree(state, from, ctx);
       return [];
     default:
@@ -127,12 +131,13 @@ function onDelta(
 
 /**
  * Prunes a link that delivered a duplicate. Concurrent broadcasts reveal the same cycle on several links, and pruning
- * all of them would disconnect part of the tree until it is repaired. So a member prunes one link at a time, and never
- * its last one.
+ * all of them would disconnect part of the tree until it is repaired. The repair would add the next cycles. So the fixed
+ * links, which connect all members without a cycle, are never pruned. Where a lost member leaves a gap in them, it helps
+ * that a member prunes one link at a time, and never its last one.
  */
 function prune(state: GossipState, from: HostId, ctx: Context): GossipEffect[] {
   const others = state.eager.has(from) ? [...state.prunedAtMs.keys()] : [from];
-  if (isOnlyLink(state, from) || others.some((peer) => wasPrunedRecently(state, peer, ctx))) return [];
+  if (isNeeded(state, from) || others.some((peer) => wasPrunedRecently(state, peer, ctx))) return [];
   leaveTree(state, from, ctx);
   return [{ type: 'send', to: from, message: { type: 'prune' } }];
 }
@@ -140,7 +145,8 @@ function prune(state: GossipState, from: HostId, ctx: Context): GossipEffect[] {
 const wasPrunedRecently = ({ prunedAtMs }: GossipState, peer: HostId, { nowMs }: Context): boolean =>
   nowMs < (prunedAtMs.get(peer) ?? Number.NEGATIVE_INFINITY) + gossipLimits.pruneAgainMs;
 
-const isOnlyLink = ({ eager }: GossipState, peer: HostId): boolean => eager.size === 1 && eager.has(peer);
+const isNeeded = ({ eager, fixed }: GossipState, peer: HostId): boolean =>
+  fixed.has(peer) || (eager.size === 1 && eager.has(peer));
 
 function leaveTree(state: GossipState, peer: HostId, { nowMs }: Context): void {
   move(peer, state.eager, state.lazy);
@@ -246,7 +252,7 @@ const chunks = (ids: readonly string[]): (readonly string[])[] =>
  * Updates the eager and lazy sets. New `tree` peers start as eager and other new peers as lazy. If an eager peer is
  * gone, the tree may be disconnected, so all `tree` peers become eager again until duplicates prune them.
  */
-function onNeighbours(state: GossipState, peers: readonly HostId[], tree: readonly HostId[]): void {
+function onNeighbours(state: GossipState, { peers, tree, fixed }: Neighbours): void {
   const current = new Set(peers);
   const isTreeBroken = [...state.eager].some((peer) => !current.has(peer));
   const known = new Set([...state.eager, ...state.lazy]);
@@ -257,6 +263,8 @@ function onNeighbours(state: GossipState, peers: readonly HostId[], tree: readon
     state.eager.add(peer);
   }
   for (const peer of peers) if (!state.eager.has(peer)) state.lazy.add(peer);
+  state.fixed = new Set(fixed);
+  for (const peer of fixed) move(peer, state.lazy, state.eager);
   for (const known of [state.announcements, state.prunedAtMs]) {
     for (const peer of known.keys()) if (!current.has(peer)) known.delete(peer);
   }

@@ -85,9 +85,11 @@ function continueRollCall(state: MembershipState, call: RollCall, ctx: Context):
     call.isAskedTwice = true;
     return pingAll(state, call.missing);
   }
+  // A member that has announced its shutdown is silent for that reason.
+  const expected = call.asked.filter((hostId) => !state.left.has(hostId));
   const hasFailed = isMinority(
     state.self,
-    call.asked.map((hostId) => ({ hostId, isReachable: !call.missing.has(hostId) })),
+    expected.map((hostId) => ({ hostId, isReachable: !call.missing.has(hostId) })),
   );
   // More than one missing neighbour suggests a partition rather than a single host failure.
   if (call.missing.size > 1 && !call.isWide && isLarge(state)) return startWideRollCall(state, ctx);

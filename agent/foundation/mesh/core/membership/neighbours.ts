@@ -11,12 +11,16 @@ import { timing } from './timing.ts';
 export interface Rings {
   readonly self: HostId;
   readonly permutations: readonly { readonly order: readonly HostId[]; readonly selfAt: number }[];
+  /** This member's links in a spanning tree of all admitted members, which each of them computes alike. */
+  readonly fixed: readonly HostId[];
 }
 
 /** The peers that a member stays connected to, and the subset that forms the initial broadcast tree. */
 export interface Neighbours {
   readonly peers: readonly HostId[];
   readonly tree: readonly HostId[];
+  /** The peers whose links the broadcast never prunes. */
+  readonly fixed: readonly HostId[];
 }
 
 /** Places all members on the rings. It takes O(n log n) and runs when members are admitted or evicted. */
@@ -27,7 +31,34 @@ export function buildRings(self: HostId, others: readonly HostId[]): Rings {
     const order = places.map((place) => place.hostId);
     return { order, selfAt: order.indexOf(self) };
   });
-  return { self, permutations };
+  return {
+    self,
+    permutations,
+    fixed: spanningLinksOf(
+      self,
+      permutations.map(({ order }) => order),
+    ),
+  };
+}
+
+/** Searches the rings breadth first from the first member, and returns the parent and the children of `self`. */
+function spanningLinksOf(self: HostId, orders: readonly (readonly HostId[])[]): HostId[] {
+  const positions = orders.map((order) => new Map(order.map((hostId, at) => [hostId, at])));
+  const reached = new Set(orders[0]?.slice(0, 1));
+  const links: HostId[] = [];
+  // The loop also visits the members that it adds.
+  for (const parent of reached) {
+    for (const [ring, order] of orders.entries())
+      for (const step of [1, -1]) {
+        const child = order.at(((positions[ring]?.get(parent) ?? 0) + step) % order.length);
+        if (child === undefined || reached.has(child)) continue;
+        reached.add(child);
+        if (parent === self) links.push(child);
+        if (child === self) links.push(parent);
+      }
+    if (parent === self) break;
+  }
+  return links;
 }
 
 /** Returns the next usable member on a ring in one direction, or undefined if there is none. */
@@ -67,5 +98,5 @@ export function chooseNeighbours(rings: Rings, isUsable: (hostId: HostId) => boo
     allMembers.length <= timing.fullMeshMembers
       ? allMembers.filter((hostId) => hostId !== rings.self && isUsable(hostId))
       : onRings(rings, isUsable, timing.rings);
-  return { peers: peers.sort(), tree };
+  return { peers: peers.sort(), tree, fixed: rings.fixed.filter(isUsable) };
 }

@@ -132,7 +132,7 @@ export function createMembership(self: HostId, startIncarnation: number): Member
     dead: new Set(),
     left: new Set(),
     rings: buildRings(self, []),
-    neighbours: { peers: [], tree: [] },
+    neighbours: { peers: [], tree: [], fixed: [] },
     areNeighboursStale: false,
     seq: 0,
     probes: new Map(),

@@ -5,7 +5,7 @@ import type { HostId } from '../../../../../protocol/ids.ts';
 
 const idsOf = (count: number): HostId[] => Array.from({ length: count }, (_, i) => `host-${i}` as HostId);
 
-function neighboursOfAll(ids: readonly HostId[], isUsable: (id: HostId) => boolean, part: 'peers' | 'tree') {
+function neighboursOfAll(ids: readonly HostId[], isUsable: (id: HostId) => boolean, part: 'peers' | 'tree' | 'fixed') {
   const links = new Map<HostId, readonly HostId[]>();
   for (const id of ids.filter(isUsable)) {
     const others = ids.filter((other) => other !== id);
@@ -51,6 +51,17 @@ describe('the overlay', () => {
     expect(depth(neighboursOfAll(idsOf(300), isUsable, 'tree'))).toBeLessThanOrEqual(9);
   });
 
+  it.each([2, 3, 5, 33, 300])('has fixed links that form one tree of %i members', (count) => {
+    const links = neighboursOfAll(idsOf(count), () => true, 'fixed');
+    const peers = neighboursOfAll(idsOf(count), () => true, 'peers');
+    expect(depth(links)).toBeLessThanOrEqual(10);
+    expect([...links.values()].flat()).toHaveLength(2 * (count - 1));
+    for (const [id, own] of links) {
+      expect(peers.get(id)).toEqual(expect.arrayContaining([...own]));
+      for (const peer of own) expect(links.get(peer)).toContain(id);
+    }
+  });
+
   it('replaces dead neighbours and keeps the other links', () => {
     const ids = idsOf(100);
     const before = neighboursOfAll(ids, () => true, 'peers');
@@ -63,6 +74,10 @@ describe('the overlay', () => {
   });
 
   it('is empty when there is no other usable member', () => {
-    expect(chooseNeighbours(buildRings('host-0' as HostId, []), () => true)).toEqual({ peers: [], tree: [] });
+    expect(chooseNeighbours(buildRings('host-0' as HostId, []), () => true)).toEqual({
+      peers: [],
+      tree: [],
+      fixed: [],
+    });
   });
 });
