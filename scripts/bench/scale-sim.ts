@@ -1,6 +1,6 @@
 import { MemoryMesh } from '../../test/framework/memory-mesh.ts';
+import { storeApps } from '../../test/sim/framework/store-apps.ts';
 import { round, table, writeResults } from './lib/results.ts';
-import { storeApps } from './lib/scale/store-apps.ts';
 
 /**
  * Simulates whole agents at the documented size: starts them with all apps running, cuts the power of five hosts, and measures

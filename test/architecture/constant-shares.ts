@@ -83,7 +83,7 @@ export const notShared = {
     mesh/gossip-limits:gossipLimits mesh/gossip-schemas:LIST_MAX mesh/history:HISTORY_MAX mesh/hlc:COUNTER_MAX mesh/liveness:INCARNATION_MAX
     mesh/stream-opening:PREFIX_BYTES_MAX mesh/sync-limits:syncLimits mesh/tombstone-packer:NUMBERED_MAX
     mesh/version-vector:AUTHORS_MAX mesh/version-vector:DOTS_MAX network/control-server:CONNECTIONS_MAX
-    network/network-service:WAITING_ROUNDS_MAX network/peer-prober:PROBES_MAX releases/host-upgrader:WAITING_MAX
+    network/network-service:WAITING_ROUNDS_MAX network/nft-session:UPDATES_MAX network/peer-prober:PROBES_MAX releases/host-upgrader:WAITING_MAX
     releases/disk-installation:UNPACKED_BYTES_MAX releases/disk-installation:MANIFEST_BYTES_MAX
     diagnostics/client-bundle:BUNDLE_BYTES_MAX reboots/serve-machine:WAITING_MAX`,
   'the size of one batch of work': `

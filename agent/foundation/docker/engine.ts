@@ -352,7 +352,7 @@ export interface Engine {
    */
   removeImage(reference: string, signal: AbortSignal): Promise<void>;
   /**
-   * Creates a network if it does not exist, and recreates it if its subnet, gateway or parent differs.
+   * Creates a network if it does not exist, and recreates it if its subnet, gateway or parent differs. Another MTU counts only if it has no containers.
    *
    * @throws ShoalError create-failed, or conflict if it differs and is still in use
    */

@@ -54,7 +54,7 @@ function trapsOf(deps: StacksDeps, command: Reviewed, actor: Actor) {
   const draft = { before, view: overlay(before, verdict.writes) };
   const own = command.kind === 'secret.set' ? undefined : command.app;
   // The change may make its app the client of one that sleeps, or that has an internal route.
-  const routed = liveRoutes(before).flatMap((route) => (route.stack === stack && route.internal ? route.app : []));
+  const routed = liveRoutes(before, stack).flatMap((route) => (route.internal ? route.app : []));
   const others = before
     .list(appRecords.prefix(stack))
     .flatMap(({ value }) => (own === undefined || value.sleepAfterMs || routed.includes(value.name) ? value.name : []));

@@ -168,11 +168,13 @@ export function createIngressModule(base: IngressModuleDeps) {
     },
     operationWarnings: (operation) => {
       if (!isRecentRollout(operation, base.clock.nowMs())) return [];
-      const isOwn = ({ stack, app }: { stack: string; app: string }) =>
-        'stack' in operation && operation.stack === stack && (!('app' in operation) || operation.app === app);
+      const containers =
+        'app' in operation
+          ? base.view.containersOf(operation.stack, operation.app)
+          : base.view.containers().filter(({ stack }) => 'stack' in operation && operation.stack === stack);
       return [
         ...rolloutWarnings(operation, table(), reportsOf(base.view.hosts()), base.clock.nowMs()),
-        ...closedPortWarnings(base.view.containers().filter(isOwn)),
+        ...closedPortWarnings(containers),
       ];
     },
     proxy: controller,

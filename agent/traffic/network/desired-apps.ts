@@ -31,6 +31,7 @@ import {
   networkContainerOf,
 } from './core/desired-state.ts';
 import { gapStartOf } from './core/gap.ts';
+import { hasOnlyMoreEndpoints } from './core/has-only-more-endpoints.ts';
 import { byId, keyOf, NO_APP, setAppState, splitState } from './core/network-model.ts';
 import type {
   AppNetworkState,
@@ -59,7 +60,8 @@ export interface DesiredAppsDeps {
 
 /** Computes the containers and endpoints of each app when they may have changed. All keys are `stack/app`. */
 export class DesiredApps {
-  readonly changed = new Emitter();
+  /** `canWait` is true if an app has only gained further endpoints. */
+  readonly changed = new Emitter<[canWait: boolean]>();
   readonly states = new Map<string, AppNetworkState>();
   readonly apps = new Map<string, NetworkApp>();
   /** Empty until this host has a subnet. Nothing is computed before that. */
@@ -339,10 +341,11 @@ export class DesiredApps {
   }
 
   #store(key: string, state: AppNetworkState): void {
+    const canWait = hasOnlyMoreEndpoints(this.states.get(key) ?? NO_APP, state);
     setAppState(this.states, key, state);
     if (state.app === undefined) this.apps.delete(key);
     else this.apps.set(key, state.app);
     this.#unsent.add(key);
-    this.changed.emit();
+    this.changed.emit(canWait);
   }
 }

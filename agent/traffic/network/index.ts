@@ -111,9 +111,12 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   });
   const isOn = tunnelPort !== undefined;
 
-  // Their replacements get addresses in the new subnet.
-  controller.onApplied(({ subnet }) => {
-    for (const containerId of local.stranded(subnet)) deps.removeLocalContainer(containerId, 'subnet changed');
+  controller.onSettingsApplied((applied, signal) => {
+    // Their replacements get addresses in the new subnet.
+    for (const containerId of local.stranded(applied.state.subnet))
+      deps.removeLocalContainer(containerId, 'subnet changed');
+    // Until the engine's containers have been listed, the network may have users that are not known yet.
+    if (deps.view.recordOf(deps.hostId)?.engine.state === 'ready') local.prepareNetwork(applied, signal);
   });
   hostChanges.record.on(({ hostId, containers }) => {
     if (hostId === deps.hostId) ports.observe(containers);

@@ -76,6 +76,8 @@ export class LocalContainers implements ContainerNetwork {
   #lastAddress: string;
   /** Docker 20.10 creates duplicates if it is asked twice at once, so concurrent creates share one call. */
   #ensuring: Promise<void> | undefined;
+  /** The subnet and the MTU with which the network was last created ahead of time. */
+  #prepared = '';
 
   constructor(deps: LocalContainersDeps) {
     this.#deps = deps;
@@ -141,12 +143,7 @@ export class LocalContainers implements ContainerNetwork {
       return identity.spec.dns?.length ? {} : { resolver: { address: gateway } };
     }
     const address = this.#leases.get(identity.containerId)?.address ?? this.#assign(identity, subnet);
-    this.#ensuring ??= this.#deps.engine
-      .ensureNetwork({ name: DOCKER_NETWORK, bridge: BRIDGE, subnet, gateway, mtu: status.mtu }, signal)
-      .finally(() => {
-        this.#ensuring = undefined;
-      });
-    await this.#ensuring;
+    await this.#ensureNetwork(subnet, status.mtu, signal);
     const lanAddress = await this.#deps.lan.attach(identity, signal);
     if (lanAddress !== undefined) this.track(identity, { address, lanAddress });
     const network = { network: DOCKER_NETWORK, address };
@@ -154,6 +151,22 @@ export class LocalContainers implements ContainerNetwork {
     // Docker refuses to create a container with a mount whose source does not exist yet.
     await this.#waitFor(({ state: { dnsClients = [] } }) => dnsClients.some((client) => client.address === address));
     return { network, resolver: { ...resolver, resolvConfPath: ownResolvConfPath(status.resolvConfPath, address) } };
+  }
+
+  /** Creates the Docker network of a host without containers, so that its first deploy need not. That deploy reports any failure. */
+  prepareNetwork({ state: { subnet }, status: { mtu } }: Applied, signal: AbortSignal): void {
+    if (this.#leases.size > 0 || this.#prepared === `${subnet} ${mtu}`) return;
+    this.#prepared = `${subnet} ${mtu}`;
+    this.#ensureNetwork(subnet, mtu, signal).catch(() => undefined);
+  }
+
+  #ensureNetwork(subnet: string, mtu: number, signal: AbortSignal): Promise<void> {
+    this.#ensuring ??= this.#deps.engine
+      .ensureNetwork({ name: DOCKER_NETWORK, bridge: BRIDGE, subnet, gateway: gatewayOf(subnet), mtu }, signal)
+      .finally(() => {
+        this.#ensuring = undefined;
+      });
+    return this.#ensuring;
   }
 
   track(identity: ContainerIdentity, addresses: ContainerAddresses): void {

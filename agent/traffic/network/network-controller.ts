@@ -42,6 +42,8 @@ import type { WorkerSubnets } from './worker-subnets.ts';
 
 /** How often the network service is asked for its status when nothing changes. */
 const STATUS_EVERY_MS = 5_000;
+/** Further endpoints of an app that is served already share one update, which every host has to make. */
+const MORE_ENDPOINTS_MS = 250;
 const RETRY_MS = 500;
 const FAILING_AFTER_MS = 10_000;
 
@@ -136,7 +138,6 @@ export class NetworkController implements NetworkHandle {
     this.#rounds = controllers.define({
       name: 'network',
       watches: [
-        watch(desired.changed, () => ['']),
         watch(hosts.changed, settingsChanged),
         watch(this.#deps.nat.changed, settingsChanged),
         watch(hostChanges.record, (record) => (record.hostId === hostId ? settingsChanged() : [])),
@@ -147,6 +148,7 @@ export class NetworkController implements NetworkHandle {
       debounceMs: 5,
       reconcile: (_key, signal) => this.#round(signal),
     });
+    desired.changed.on((canWait) => this.#rounds?.wake('', canWait ? MORE_ENDPOINTS_MS : undefined));
   }
 
   stop(): void {
@@ -163,10 +165,13 @@ export class NetworkController implements NetworkHandle {
     this.#rounds?.wake();
   }
 
-  /** Calls back at the end of every round in which the kernel is up to date. */
-  onApplied(handler: (state: HostSettings) => void): void {
+  /** Calls back when the kernel has settings that were computed anew, as they are after each change of this host's containers. */
+  onSettingsApplied(handler: (applied: Applied, signal: AbortSignal) => void): void {
+    let last: HostSettings | undefined;
     this.#waiters.add(() => {
-      if (this.#applied !== undefined && !this.#stopped.signal.aborted) handler(this.#applied.state);
+      if (this.#applied === undefined || this.#applied.state === last || this.#stopped.signal.aborted) return;
+      last = this.#applied.state;
+      handler(this.#applied, this.#stopped.signal);
     });
   }
 

@@ -8,6 +8,7 @@ import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineCall } from '../../foundation/mesh/define-call.ts';
+import { keyOf } from './core/network-model.ts';
 import type { NetworkContainer } from './core/network-state.ts';
 import type { NetworkController } from './network-controller.ts';
 import type { SubnetAllocator } from './subnet-allocator.ts';
@@ -22,6 +23,8 @@ const WORKER_DRAIN_MAX_MS = 30_000;
 
 const Request = Type.Object({
   containerIds: Type.Array(ContainerIdSchema, { maxItems: limits.containersPerHost }),
+  /** The `stack/app` of these containers. */
+  apps: Type.Array(Type.String({ maxLength: 256 }), { maxItems: limits.containersPerHost }),
   /** The addresses whose requests in flight are counted. */
   addresses: Type.Array(Ipv4, { maxItems: limits.containersPerHost }),
   /** Those of them whose open connections count too. */
@@ -104,6 +107,7 @@ export class Withdrawals {
     const drained = drainMs === 0 ? [] : items;
     const request = {
       containerIds: items.map((item) => item.container.id),
+      apps: [...new Set(items.map((item) => keyOf(item.container)))],
       addresses: drained.map((item) => item.container.address),
       connected: drained.flatMap((item) => (item.ignoresConnections ? [] : item.container.address)),
     };
@@ -117,14 +121,14 @@ export class Withdrawals {
     return (await this.#deps.calls.tryCall(hostId, withdrawCall, request))?.inFlight ?? 0;
   }
 
-  async #confirm(from: HostId, { containerIds, addresses, connected = [] }: Request): Promise<Response> {
+  async #confirm(from: HostId, { containerIds, apps: keys, addresses, connected = [] }: Request): Promise<Response> {
     const { controller } = this.#deps;
     if (controller.applied === undefined) return { inFlight: 0 };
     const stopping = new Set(containerIds);
     const isRouted = ({ id, hostId, phase }: NetworkContainer) =>
       hostId === from && phase === undefined && stopping.has(id);
     const applied = await controller.waitFor(
-      ({ apps }) => !apps.values().some(({ containers }) => containers.some(isRouted)),
+      ({ apps }) => !keys.some((key) => apps.get(key)?.containers.some(isRouted)),
       APPLY_MS,
     );
     // A host that still routes to them has, in effect, a request in flight.

@@ -105,6 +105,8 @@ function memorySwapOf(memoryLimitBytes: number, memorySwap = '0'): number {
 export const isInit = (program = ''): boolean =>
   /(^|\/)(init|systemd|s6-svscan|tini(-static)?|dumb-init)$/.test(program);
 
+export const MTU_OPTION = 'com.docker.network.driver.mtu';
+
 /** Builds the request for `POST /networks/create`. */
 export function networkOptions(network: EngineNetwork | EngineLan): Docker.NetworkCreateOptions {
   const { name, subnet, gateway } = network;
@@ -120,7 +122,7 @@ export function networkOptions(network: EngineNetwork | EngineLan): Docker.Netwo
       'com.docker.network.bridge.name': network.bridge,
       'com.docker.network.bridge.enable_icc': 'false',
       'com.docker.network.bridge.enable_ip_masquerade': 'false',
-      'com.docker.network.driver.mtu': String(network.mtu),
+      [MTU_OPTION]: String(network.mtu),
     },
   };
 }

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import type { ContainerNames, EngineEndpoint, EngineLan, EngineNetwork, ExtraAttachment } from '../engine.ts';
-import { networkOptions } from './create-options.ts';
+import { MTU_OPTION, networkOptions } from './create-options.ts';
 import { type DockerClient, ignoreNotFound, WRITE_MS } from './docker-client.ts';
 
 /** Creates and removes networks, and connects containers to them. */
@@ -19,7 +19,10 @@ export class DockerNetworks {
     const { Subnet, Gateway } = found?.IPAM?.Config?.[0] ?? {};
     const parent = 'parent' in wanted ? wanted.parent : undefined;
     const isUpToDate = Subnet === wanted.subnet && Gateway === wanted.gateway && found?.Options?.parent === parent;
-    if (isUpToDate) return;
+    const hasOtherMtu = 'mtu' in wanted && found?.Options?.[MTU_OPTION] !== String(wanted.mtu);
+    // Stopped containers refer to the network too, although Docker would remove it.
+    const users = () => this.#docker.listContainers({ all: true, limit: 1, filters: { network: [wanted.name] } });
+    if (isUpToDate && (!hasOtherMtu || (await this.#client.read(signal, users)).length > 0)) return;
     if (found !== undefined) await this.#client.change(signal, (abortSignal) => network.remove({ abortSignal }));
     await this.#client.call('create', WRITE_MS, signal, (abortSignal) =>
       this.#docker.createNetwork({ ...networkOptions(wanted), abortSignal }),

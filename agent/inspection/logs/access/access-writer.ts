@@ -37,7 +37,6 @@ export interface AppLines {
 interface LoggedRoute extends Pick<RouteRecord, 'stack' | 'app'> {
   readonly key: string;
   readonly header: Uint8Array;
-  removedAtMs: number | undefined;
 }
 
 export interface AccessWriterDeps {
@@ -60,6 +59,8 @@ export class AccessWriter {
   readonly #deps: AccessWriterDeps;
   readonly #controller: Controller;
   readonly #routes = new Map<string, LoggedRoute>();
+  /** When the routes that are no longer logged were removed, on the monotonic clock. Their last lines may still be queued. */
+  readonly #removedAtMs = new Map<string, number>();
   readonly #reportedAtMs = new Map<string, number>();
   /** The team of every app, by the key of its log. */
   #teams: ReadonlyMap<string, string> | undefined;
@@ -91,19 +92,17 @@ export class AccessWriter {
   /** Sets the routes that this host's proxy logs. It must be called before the proxy gets them. */
   setRoutes(routes: readonly RouteRecord[]): void {
     const { clock, records } = this.#deps;
-    for (const route of this.#routes.values()) route.removedAtMs ??= clock.monotonicMs();
+    for (const id of this.#routes.keys())
+      if (!this.#removedAtMs.has(id)) this.#removedAtMs.set(id, clock.monotonicMs());
     for (const { id, stack, app, appUid } of routes) {
       const key = logKeyOf(appUid);
-      const known = this.#routes.get(id);
-      if (known?.key === key) {
-        known.removedAtMs = undefined;
-        continue;
-      }
+      this.#removedAtMs.delete(id);
+      if (this.#routes.get(id)?.key === key) continue;
       // The proxy has been logging the first routes while the agent was down.
       const createdAt = this.#hasSeenRoutes ? undefined : records.get(appRecords.key(stack, app))?.createdAt;
       const notBeforeMs = Math.min(clock.nowMs(), createdAt === undefined ? Infinity : Date.parse(createdAt));
       const header = Buffer.from(`${headerLine(id, notBeforeMs)}\n`);
-      this.#routes.set(id, { stack, app, key, header, removedAtMs: undefined });
+      this.#routes.set(id, { stack, app, key, header });
     }
     this.#hasSeenRoutes = true;
     this.#wake();
@@ -124,8 +123,11 @@ export class AccessWriter {
     const { clock, files } = this.#deps;
     const chunk = this.#routes.size > 0 ? await this.#drain() : undefined;
     const hasMore = chunk?.hasMore === true;
-    for (const [id, { removedAtMs = Infinity }] of this.#routes)
-      if (!hasMore && clock.monotonicMs() - removedAtMs > LINGER_MS) this.#routes.delete(id);
+    for (const [id, removedAtMs] of this.#removedAtMs) {
+      if (hasMore || clock.monotonicMs() - removedAtMs <= LINGER_MS) continue;
+      this.#routes.delete(id);
+      this.#removedAtMs.delete(id);
+    }
     if (this.#needsTrim || clock.monotonicMs() - this.#trimmedAtMs > TRIM_EVERY_MS) {
       [this.#needsTrim, this.#trimmedAtMs] = [false, clock.monotonicMs()];
       await this.#onDisk(async () => {

@@ -16,6 +16,12 @@ export function updatedChainOf(line: string): { readonly name: string; readonly 
   return table === TABLE && name !== undefined ? { name, isDeletion: verb === 'delete' } : undefined;
 }
 
+/** Returns the name of the container's link that a line of `ip monitor` is about, if any. */
+export function containerLinkOf(line: string): string | undefined {
+  const name = /^\d+: ([^\s@:]+)/.exec(line)?.[1];
+  return name !== undefined && CONTAINER_LINK.test(name) ? name : undefined;
+}
+
 /**
  * Returns what to check after a line of `ip -oneline -details monitor` or `nft monitor`, or undefined if nothing. Every container start and stop
  * prints many lines, and a full check runs six programs.

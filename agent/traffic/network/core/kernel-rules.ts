@@ -1,9 +1,9 @@
 import { gatewayOf } from '../../../../protocol/foundation/ipv4.ts';
-import { hash64, toHex, xor64 } from '../../../foundation/lib/core/hash.ts';
+import { hash64, xor64 } from '../../../foundation/lib/core/hash.ts';
 import { type NetworkModel, NO_APP } from './network-model.ts';
 import { type NetworkState, type NetworkUpdate, reachableFrom } from './network-state.ts';
 import { replaceTable } from './nft-syntax.ts';
-import { type NftObject, NftTable } from './nft-table.ts';
+import { type NftObject, NftTable, restamp, stampedTable, stampOf } from './nft-table.ts';
 import { type HostFirewall, openPortChains } from './open-ports.ts';
 import { ALLOWED_MARK, appObjects, hostObjects, networksOf, TABLE } from './ruleset.ts';
 
@@ -27,9 +27,9 @@ export class KernelRules {
     this.update({ settings: model.local, apps: [...model.apps] });
   }
 
-  /** A hash of the rules. It is the only element of the set `stamp`, which shows what the kernel has loaded. */
+  /** A hash of the rules of both tables. */
   get stamp(): string {
-    return toHex(xor64(this.table.hash, hash64(this.#openPorts))).replace(/(.{8})(.{8})/, '0x$1 . 0x$2');
+    return stampOf(xor64(this.table.hash, hash64(this.#openPorts)));
   }
 
   /** Whether the second table, for IPv4 and IPv6, has rules. */
@@ -40,18 +40,13 @@ export class KernelRules {
   /** Replaces the tables in one transaction. */
   get script(): string {
     return [
-      replaceTable(`ip ${TABLE}`, ''),
-      `add set ip ${TABLE} stamp { type mark . mark; }`,
-      `add element ip ${TABLE} stamp { ${this.stamp} }`,
+      stampedTable(`ip ${TABLE}`, this.stamp),
       ...this.table.render(),
       replaceTable(`inet ${TABLE}`, this.#openPorts),
     ].join('\n');
   }
 
-  /**
-   * Follows an update that the model has just applied. Returns the script for it, which is empty if no rule changes.
-   * The script deletes the former stamp, so it fails as a whole on any other table than the one that it was made for.
-   */
+  /** Follows an update that the model has just applied. Returns the script for it, which is empty if no rule changes. */
   update({ settings, apps }: NetworkUpdate): string {
     const { local } = this.#model;
     const stamp = this.stamp;
@@ -82,8 +77,7 @@ export class KernelRules {
     const commands = this.table.replace(owners);
     if (openPorts !== this.#openPorts) commands.push(replaceTable(`inet ${TABLE}`, this.#openPorts));
     if (commands.length === 0) return '';
-    const restamp = `delete element ip ${TABLE} stamp { ${stamp} }\nadd element ip ${TABLE} stamp { ${this.stamp} }\n`;
-    return `${commands.join('\n')}\n${restamp}`;
+    return [...commands, restamp(`ip ${TABLE}`, stamp, this.stamp)].join('\n');
   }
 
   /** Returns the apps on the networks that this host has joined or left. */

@@ -93,9 +93,11 @@ export function bridgeChanges(links: readonly Link[]): string[] {
     if (ifname === BRIDGE && !(linkinfo?.info_data?.nf_call_iptables && linkinfo.info_data.nf_call_ip6tables))
       return `link set ${BRIDGE} type bridge nf_call_iptables 1 nf_call_ip6tables 1`;
     const needsHairpin = master === BRIDGE && linkinfo?.info_slave_data?.hairpin !== true && /^[\w.-]+$/.test(ifname);
-    return needsHairpin ? `link set dev ${ifname} type bridge_slave hairpin on` : [];
+    return needsHairpin ? hairpinCommand(ifname) : [];
   });
 }
+
+export const hairpinCommand = (port: string): string => `link set dev ${port} type bridge_slave hairpin on`;
 
 /** Returns the largest packet that fits through the tunnel on the routes to all peers, or on the default route if there are none. */
 export function tunnelMtu({ links, routes }: Interfaces, peerAddresses: readonly string[]): number {

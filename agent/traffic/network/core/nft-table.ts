@@ -1,5 +1,6 @@
-import { emptyHash, type Hash64, hash64, xor64 } from '../../../foundation/lib/core/hash.ts';
+import { emptyHash, type Hash64, hash64, toHex, xor64 } from '../../../foundation/lib/core/hash.ts';
 import { MultiMap } from '../../../foundation/lib/core/multi-map.ts';
+import { replaceTable } from './nft-syntax.ts';
 
 /** Something in a table that can be added and deleted by itself. */
 export interface NftObject {
@@ -30,6 +31,17 @@ export const set = (name: string, type: string, keys: readonly string[] = []): N
   { kind: type.includes(':') ? 'map' : 'set', name, content: type },
   ...keys.map((key) => element(name, key)),
 ];
+
+/** Writes a hash as the only element of the set `stamp`, which shows what the kernel has loaded. */
+export const stampOf = (hash: Hash64): string => toHex(hash).replace(/(.{8})(.{8})/, '0x$1 . 0x$2');
+
+/** Renders the commands that replace a table by one that has only its stamp. */
+export const stampedTable = (table: string, stamp: string): string =>
+  `${replaceTable(table, '')}\nadd set ${table} stamp { type mark . mark; }\nadd element ${table} stamp { ${stamp} }`;
+
+/** Renders the commands that end an update. They fail, and the whole update with them, on any other table than the one that it was made for. */
+export const restamp = (table: string, before: string, after: string): string =>
+  `delete element ${table} stamp { ${before} }\nadd element ${table} stamp { ${after} }\n`;
 
 const idOf = ({ kind, name, key = '' }: NftObject): string => `${kind} ${name} ${key}`;
 

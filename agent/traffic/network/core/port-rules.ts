@@ -1,7 +1,7 @@
-import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { address, cidr, integer, macAddress } from './literals.ts';
 import { BRIDGE, type NetworkContainer, type NetworkState } from './network-state.ts';
-import { chain, replaceTable, set } from './nft-syntax.ts';
+import { replaceTable } from './nft-syntax.ts';
+import { chain, type NftObject, NftTable, restamp, set, stampedTable, stampOf } from './nft-table.ts';
 import { ALLOWED_MARK, TABLE } from './ruleset.ts';
 
 /** The addresses that Docker has given to a running container. */
@@ -27,13 +27,40 @@ export interface PortBindings {
 const ALLOW = `meta mark set meta mark | ${ALLOWED_MARK}`;
 const indexOf = ({ index }: BoundPort): string => `${integer(index, 1, 2 ** 31)}`;
 
-/**
- * Renders the tables that bind each port of the bridge to its container's addresses, and that drop IPv6.
- * The chains see all bridges of the host, which not every kernel can tell apart, so they match only our ports and addresses.
- *
- * @throws ShoalError invalid-request if a value is malformed
- */
-export function renderPortRules(state: NetworkState, bindings: PortBindings): { script: string; stamp: string } {
+const BRIDGE_TABLE = `bridge ${TABLE}`;
+export const NO_IPV6_RULE = `iifname "${BRIDGE}" drop`;
+
+/** The tables that bind each port of the bridge to its container's addresses, and that drop IPv6. */
+export class PortRules {
+  readonly table = new NftTable(BRIDGE_TABLE);
+
+  /** A hash of the rules. */
+  get stamp(): string {
+    return stampOf(this.table.hash);
+  }
+
+  /** Replaces the tables in one transaction. */
+  get script(): string {
+    const noIpv6 = `chain prerouting { type filter hook prerouting priority -310; ${NO_IPV6_RULE}; }`;
+    return [stampedTable(BRIDGE_TABLE, this.stamp), ...this.table.render(), replaceTable(`ip6 ${TABLE}`, noIpv6)].join(
+      '\n',
+    );
+  }
+
+  /**
+   * Follows a state and its bindings. Returns the script that does the same in the kernel, which is empty if no rule changes.
+   *
+   * @throws ShoalError invalid-request if a value is malformed. The rules are then unchanged
+   */
+  update(state: NetworkState, bindings: PortBindings): string {
+    const stamp = this.stamp;
+    const commands = this.table.replace(new Map([['', objectsOf(state, bindings)]]));
+    return commands.length === 0 ? '' : [...commands, restamp(BRIDGE_TABLE, stamp, this.stamp)].join('\n');
+  }
+}
+
+/** The chains see all bridges of the host, which not every kernel can tell apart, so they match only our ports and addresses. */
+function objectsOf(state: NetworkState, bindings: PortBindings): NftObject[] {
   const exempt = new Map(state.containers.filter((each) => each.canUseAnyAddress).map((each) => [each.address, each]));
   const bound = bindings.ports.filter((port) => !exempt.has(port.address));
   const routers = bindings.ports.flatMap((port) => {
@@ -43,16 +70,16 @@ export function renderPortRules(state: NetworkState, bindings: PortBindings): { 
   const senders = bound.map((port) => `${indexOf(port)} . ${macAddress(port.macAddress)}`);
   const addresses = bound.map((port) => `${indexOf(port)} . ${address(port.address)}`);
   const routed = routers.map(({ index, own, peers }) => `oif ${index} ip daddr != ${own} ip saddr ${peers} ${ALLOW}`);
-  const body = [
-    set('bound', 'iface_index', bound.map(indexOf)),
-    set('macs', 'iface_index . ether_addr', senders),
-    set('addresses', 'iface_index . ipv4_addr', addresses),
+  return [
+    ...set('bound', 'iface_index', bound.map(indexOf)),
+    ...set('macs', 'iface_index . ether_addr', senders),
+    ...set('addresses', 'iface_index . ipv4_addr', addresses),
     // `ether type` also refuses VLAN tags, which would take a packet past the rules for IPv4.
     chain('prerouting', [
       'type filter hook prerouting priority -200;',
       'ether type ip iif . ip saddr @addresses iif . ether saddr @macs accept',
       'ether type arp iif . arp saddr ip @addresses iif . arp saddr ether @macs iif . ether saddr @macs accept',
-      'iif @bound drop comment "STAMP"',
+      'iif @bound drop',
       ...routers.flatMap(({ index, own, peers }) => [
         `iif ${index} ip saddr != ${own} ip daddr ${peers} ${ALLOW}`,
         `iif ${index} accept`,
@@ -66,16 +93,7 @@ export function renderPortRules(state: NetworkState, bindings: PortBindings): { 
       'ether type ip oif . ip daddr @addresses accept',
       'oif @bound ether type != arp drop',
     ]),
-  ].join('\n');
-  const stamp = hashHex(body);
-  const noIpv6 = chain('prerouting', [
-    'type filter hook prerouting priority -310;',
-    `iifname "${BRIDGE}" drop comment "${stamp}"`,
-  ]);
-  return {
-    stamp,
-    script: replaceTable(`bridge ${TABLE}`, body.replace('STAMP', stamp)) + replaceTable(`ip6 ${TABLE}`, noIpv6),
-  };
+  ];
 }
 
 /** Renders the set of a container and those that have a network in common with it. */

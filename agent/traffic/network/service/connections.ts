@@ -2,17 +2,22 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { BALANCED_MARK } from '../core/ruleset.ts';
 import type { StaleFlows } from '../core/stale-flows.ts';
 import { type Flow, type NamespaceOf, parseOpenFlow, resetClients } from './reset-clients.ts';
-import { countLines, run } from './run.ts';
+import { readLines, run } from './run.ts';
 import type { TaskFailures } from './task-failures.ts';
 
 /** Starting a program blocks this process for milliseconds, so the response to the agent goes first. */
 const START_DELAY_MS = 10;
+/** Nobody waits for the flows of a container that is gone, so those of a whole batch of a rollout share one listing. */
+const GONE_DELAY_MS = 200;
+/** conntrack reads the whole table for each filter, and a client may be waiting for the next round. */
+const FILTERS_AT_ONCE = 32;
 const DELETE_UDP = '-p udp --dst-nat --reply-src ';
 /** Matches the filters that select flows only by an address, or by that and `DELETE_UDP`. */
 const BY_ADDRESS = new RegExp(`^(${DELETE_UDP}|--orig-src |--reply-src )\\S+$`);
+const OF_GONE_CONTAINER = /^--(orig|reply)-src \S+$/;
 
-/** Further clients of one server are reset only when they send. */
-const RESETS_MAX = 20_000;
+/** Further clients in one batch are reset only when they send. */
+const RESETS_MAX = 50_000;
 
 /** Returns the original source and the reply source in a line of `conntrack -L`. */
 const sourcesOf = (line: string): readonly string[] => / src=(\S+).* src=(\S+)/.exec(line)?.slice(1) ?? [];
@@ -37,10 +42,9 @@ export class ConnectionCounter {
 async function countByEndpoint(): Promise<ReadonlyMap<string, number>> {
   const counts = new Map<string, number>();
   const filter = ['-p', 'tcp', '--state', 'ESTABLISHED', '--mark', `${BALANCED_MARK}/${BALANCED_MARK}`];
-  await countLines('conntrack', ['-L', ...filter], (line) => {
+  await readLines('conntrack', ['-L', ...filter], (line) => {
     const [, address = ''] = sourcesOf(line);
     counts.set(address, (counts.get(address) ?? 0) + 1);
-    return true;
   });
   return counts;
 }
@@ -50,13 +54,13 @@ async function findUnused(filters: readonly string[]): Promise<ReadonlySet<strin
   const unused = new Set(filters.filter((filter) => BY_ADDRESS.test(filter)));
   if (unused.size < 2) return new Set();
   const scope = unused.values().every((filter) => filter.startsWith(DELETE_UDP)) ? ['-p', 'udp', '--dst-nat'] : [];
-  const onFlow = (line: string): boolean => {
+  const onFlow = (line: string): void => {
     const [original, reply] = sourcesOf(line);
     if (line.startsWith('udp')) unused.delete(DELETE_UDP + reply);
     unused.delete(`--orig-src ${original}`);
-    return unused.delete(`--reply-src ${reply}`);
+    unused.delete(`--reply-src ${reply}`);
   };
-  await countLines('conntrack', ['-L', ...scope], onFlow).catch(() => unused.clear());
+  await readLines('conntrack', ['-L', ...scope], onFlow).catch(() => unused.clear());
   return unused;
 }
 
@@ -89,47 +93,62 @@ export class FlowCleaner {
 
   async #drain(): Promise<void> {
     const hasWaitingClients = () => this.#subnets.size + this.#resets.size > 0;
+    const isUrgent = () =>
+      this.#subnets.size > 0 || [...this.#resets, ...this.#filters].some((filter) => !OF_GONE_CONTAINER.test(filter));
     this.#isRunning = true;
     while (hasWaitingClients() || this.#filters.size > 0) {
-      await delay(START_DELAY_MS);
-      for (const subnet of takeAll(this.#subnets)) await this.#closeSockets(subnet);
+      const dueMs = performance.now() + GONE_DELAY_MS;
+      do await delay(START_DELAY_MS);
+      while (!isUrgent() && performance.now() < dueMs);
+      await this.#closeSockets(takeAll(this.#subnets));
       const resets = takeAll(this.#resets);
       const filters = takeAll(this.#filters);
       const unused = await findUnused([...resets, ...filters]);
       // Resets go first, because other filters may match their flows too.
-      for (const filter of resets) if (!unused.has(filter)) await this.#reset(filter);
-      for (const filter of filters.filter((each) => !unused.has(each))) {
-        if (hasWaitingClients()) this.#filters.add(filter);
-        else await this.#forget(filter);
+      for (const batch of batchesOf(resets, unused)) await this.#reset(batch);
+      for (const batch of batchesOf(filters, unused)) {
+        if (hasWaitingClients()) for (const filter of batch) this.#filters.add(filter);
+        else await this.#failures.attempt('ending stale connections with conntrack', () => deleteFlows(batch));
       }
     }
     this.#isRunning = false;
   }
 
-  async #closeSockets(subnet: string): Promise<void> {
-    const args = ['--kill', '--tcp', '--numeric', 'dst', subnet];
+  async #closeSockets(subnets: readonly string[]): Promise<void> {
+    if (subnets.length === 0) return;
+    const args = ['--kill', '--tcp', '--numeric', subnets.map((subnet) => `dst ${subnet}`).join(' or ')];
     await this.#failures.attempt('ending stale connections with ss', () => run('ss', args));
   }
 
   /** Forgets connections, and closes the sockets of their clients. */
-  async #reset(filter: string): Promise<void> {
+  async #reset(filters: readonly string[]): Promise<void> {
     const flows: Flow[] = [];
-    const onFlow = (line: string): boolean => {
+    const onFlow = (line: string): void => {
       const flow = parseOpenFlow(line);
       if (flow !== undefined && flows.length < RESETS_MAX) flows.push(flow);
-      return true;
     };
     await this.#failures.attempt('resetting stale connections', async () => {
-      await countLines('conntrack', ['-D', ...filter.split(' ')], onFlow).catch(unlessNoFlows);
+      await deleteFlows(filters, onFlow);
       await resetClients(flows, this.#namespaceOf);
     });
   }
+}
 
-  async #forget(filter: string): Promise<void> {
-    await this.#failures.attempt('ending stale connections with conntrack', () =>
-      run('conntrack', ['-D', ...filter.split(' ')]).catch(unlessNoFlows),
+function* batchesOf(filters: readonly string[], unused: ReadonlySet<string>): Generator<string[]> {
+  const used = filters.filter((filter) => !unused.has(filter));
+  while (used.length > 0) yield used.splice(0, FILTERS_AT_ONCE);
+}
+
+/** Deletes the flows that match any of the filters, and passes each to `onFlow`. Before version 1.4.7, conntrack takes only one filter. */
+async function deleteFlows(filters: readonly string[], onFlow: (line: string) => void = () => {}): Promise<void> {
+  const commands = filters.map((filter) => `-D ${filter}\n`).join('');
+  const deleteAll = () =>
+    readLines('conntrack', ['--load-file', '-'], onFlow, commands).then(
+      () => true,
+      () => false,
     );
-  }
+  if (filters.length > 1 && (await deleteAll())) return;
+  for (const filter of filters) await readLines('conntrack', ['-D', ...filter.split(' ')], onFlow).catch(unlessNoFlows);
 }
 
 /** conntrack also fails when no connection matches. */

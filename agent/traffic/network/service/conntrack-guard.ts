@@ -5,7 +5,7 @@ import type { Result } from '../../../foundation/lib/controllers/controller.ts';
 import { renderBlock, teamOfFlow, teamsOverShare } from '../core/conntrack-shares.ts';
 import type { NetworkState } from '../core/network-state.ts';
 import { loadTable } from './kernel.ts';
-import { countLines } from './run.ts';
+import { readLines } from './run.ts';
 import type { TaskFailures } from './task-failures.ts';
 
 const CHECK_MS = 1_000;
@@ -47,10 +47,11 @@ export class ConntrackGuard {
     const teams = this.#state()?.dnsTeams;
     if (teams === undefined) return [];
     const flows = new Map<string, number>();
-    const count = await countLines('conntrack', ['-L'], (line) => {
+    let count = 0;
+    await readLines('conntrack', ['-L'], (line) => {
+      count += 1;
       const team = teamOfFlow(line, teams);
       if (team !== undefined) flows.set(team, (flows.get(team) ?? 0) + 1);
-      return true;
     });
     const blocked = teamsOverShare(flows, count, capacity);
     if (blocked.length > 0) await loadTable({ script: renderBlock(blocked, teams) });

@@ -20,7 +20,7 @@ export async function serveControl(dataplane: Dataplane, path: string): Promise<
 
 async function respond(dataplane: Dataplane, socket: Socket): Promise<void> {
   const closed = new AbortController();
-  socket.on('error', () => socket.destroy()).on('close', () => closed.abort());
+  socket.on('error', () => socket.destroy()).on('close', () => closed.abort('closed'));
   socket.setTimeout(TIMEOUT_MS, () => socket.destroy());
   let response: ControlResponse<unknown>;
   try {

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { iptablesRepairs } from '../core/iptables-rules.ts';
 import type { KernelRules } from '../core/kernel-rules.ts';
-import { bridgeChanges, type Interfaces, linkChanges } from '../core/link-changes.ts';
+import { bridgeChanges, hairpinCommand, type Interfaces, linkChanges } from '../core/link-changes.ts';
 import { type NetworkState, VXLAN } from '../core/network-state.ts';
 import { LAST_RULE, TABLE } from '../core/ruleset.ts';
 import { VXLAN_TABLE, vxlanChanges } from '../core/vxlan-changes.ts';
@@ -43,6 +43,11 @@ export async function syncVxlan(state: NetworkState, { links }: Interfaces): Pro
   if (commands.length > 0) await runBatch(commands);
   // A strict reverse path filter then looks the source up with the packet's mark.
   await writeFile(`/proc/sys/net/ipv4/conf/${VXLAN}/src_valid_mark`, '1');
+}
+
+/** Sets up the ports that the kernel has just announced, which needs no listing. If one is gone again, it checks the whole bridge. */
+export async function setUpPorts(ports: readonly string[]): Promise<void> {
+  if (ports.length > 0) await runBatch(ports.map(hairpinCommand)).catch(syncBridge);
 }
 
 export async function syncBridge(): Promise<void> {

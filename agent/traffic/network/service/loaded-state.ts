@@ -7,7 +7,7 @@ import { staleFlows } from '../core/stale-flows.ts';
 import { FlowCleaner } from './connections.ts';
 import { hostFirewall } from './host-firewall.ts';
 import { loadTable } from './kernel.ts';
-import { NftSession } from './nft-session.ts';
+import type { NftSession } from './nft-session.ts';
 import { RETRY_FIRST_MS, RETRY_MAX_MS } from './repair-schedule.ts';
 import type { NamespaceOf } from './reset-clients.ts';
 import type { TaskFailures } from './task-failures.ts';
@@ -22,10 +22,11 @@ export class LoadedState {
   readonly #clock: Clock;
   readonly #failures: TaskFailures;
   readonly #cleaner: FlowCleaner;
-  readonly #nft = new NftSession();
+  readonly #nft: NftSession;
   #rejected: { readonly stamp: string; readonly error: unknown; readonly untilMs: number } | undefined;
 
-  constructor(clock: Clock, failures: TaskFailures, namespaceOf: NamespaceOf) {
+  constructor(clock: Clock, failures: TaskFailures, nft: NftSession, namespaceOf: NamespaceOf) {
+    this.#nft = nft;
     this.#clock = clock;
     this.#failures = failures;
     this.#cleaner = new FlowCleaner(failures, namespaceOf);

@@ -42,6 +42,7 @@ import { Keepalived } from './keepalived.ts';
 import {
   loadTable,
   readInterfaces,
+  setUpPorts,
   syncBridge,
   syncIptables,
   syncLinks,
@@ -51,6 +52,7 @@ import {
 } from './kernel.ts';
 import { LoadedState } from './loaded-state.ts';
 import { LoopbackRelays } from './loopback-relays.ts';
+import { NftSession } from './nft-session.ts';
 import { PortFilter } from './port-filter.ts';
 import { isReachable, probeFully } from './probes.ts';
 import { NameServer } from './public-dns/name-server.ts';
@@ -111,6 +113,7 @@ export class NetworkService implements Dataplane {
   readonly #resolver: EndpointResolver;
   readonly #repairs: RepairSchedule;
   readonly #failures: TaskFailures;
+  readonly #nft: NftSession;
   readonly #connections = new ConnectionCounter();
   readonly #rounds = new KeyedQueue(WAITING_ROUNDS_MAX);
   readonly #controllers: ControllerRuntime;
@@ -128,14 +131,15 @@ export class NetworkService implements Dataplane {
     this.#deps = deps;
     this.#resolvConfPath = join(directory, 'resolv.conf');
     this.#saved = new SavedState(directory);
+    this.#nft = new NftSession(directory);
     this.#tunnel = tunnel;
     this.#dns = new DnsServer({ log });
     this.#failures = new TaskFailures(clock, log);
     this.#relays = new LoopbackRelays(directory, this.#failures);
     this.#defaultBridge = new DefaultBridge(directory, clock, this.#failures);
-    this.#ports = new PortFilter(directory, this.#failures, () => this.#loaded.current?.model);
+    this.#ports = new PortFilter(directory, this.#failures, this.#nft, () => this.#loaded.current?.model);
     this.#conntrack = new ConntrackGuard(clock, this.#failures, () => this.#loaded.current?.model.local);
-    this.#loaded = new LoadedState(clock, this.#failures, (address) => this.#ports.namespaceOf(address));
+    this.#loaded = new LoadedState(clock, this.#failures, this.#nft, (address) => this.#ports.namespaceOf(address));
     this.#resolver = new EndpointResolver(clock, () => this.#repairs.linksChanged());
     // The service logs its problems itself, once each.
     this.#controllers = new ControllerRuntime({ clock, log: { ...log, warn: log.debug } });
@@ -157,6 +161,7 @@ export class NetworkService implements Dataplane {
         links: () => repair('links'),
         names: withState(() => this.#refresh()),
         bridge: withState(syncBridge),
+        'new-ports': (ports) => withState(() => setUpPorts(ports))(),
         table: withState((rules) => syncTable(rules, log, { isThorough: true })),
         reload: withState(loadTable),
         ports: withState(() => this.#ports.repair()),
@@ -178,6 +183,7 @@ export class NetworkService implements Dataplane {
   async stop(): Promise<void> {
     await this.#controllers.stop();
     await this.#inTurn(() => this.#dns.stop());
+    this.#nft.stop();
   }
 
   async status(): Promise<DataplaneStatus> {

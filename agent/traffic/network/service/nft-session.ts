@@ -1,56 +1,81 @@
 import { spawn } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { Limiter } from '../../../foundation/lib/limiter.ts';
 import { loadTable } from './kernel.ts';
 
-/** nft keeps every line in its history, and an idle service should run no program. The limit also ends an nft that hangs. */
-const LIFETIME_MS = 10_000;
-/** Interactive input is read byte by byte, which is slow for a longer script. */
-const SHORT_BYTES = 8_192;
+/** An idle service should run no program, so nft ends this long after the last update. That also ends an nft that hangs. */
+const IDLE_MS = 15_000;
+/** The memory of nft grows with every update, so it is replaced after this many. */
+const UPDATES_MAX = 1_000;
 /** nft prints nothing on success. This is not a command, so its error shows that the line before it is done. */
 const END = 'end_of_update';
 
-/** Starts `nft --interactive`. Its `run` resolves to whether a line, which is one transaction, has succeeded. */
-function startNft() {
-  const env = { ...process.env, HOME: '/nonexistent' };
-  const child = spawn('nft', ['--interactive'], {
-    env,
+/** A running `nft --interactive`. */
+class Nft {
+  readonly #child = spawn('nft', ['--interactive'], {
+    env: { ...process.env, HOME: '/nonexistent' },
     stdio: ['pipe', 'ignore', 'pipe'],
-    timeout: LIFETIME_MS,
-    killSignal: 'SIGKILL',
   });
-  for (const source of [child, child.stdin]) source.on('error', () => child.kill('SIGKILL'));
-  const lines = createInterface(child.stderr)[Symbol.asyncIterator]();
-  const run = async (commands: string): Promise<boolean> => {
-    child.stdin.write(`${commands}\n${END}\n`);
-    let errors = 0;
-    for (let line = await lines.next(); !line.done; line = await lines.next()) {
-      if (/error/i.test(line.value)) errors += 1;
-      if (line.value.includes(END)) return errors === 1;
-    }
-    return false;
-  };
-  return { run, stop: () => child.kill('SIGKILL'), usedUntilMs: performance.now() + LIFETIME_MS / 2 };
-}
+  readonly #errorLines = createInterface(this.#child.stderr)[Symbol.asyncIterator]();
+  readonly #idle = setTimeout(() => this.stop(), IDLE_MS);
+  #updates = 0;
+  /** Whether it can take another update. */
+  isOpen = true;
 
-/** Runs a burst of updates in one nft process. Starting nft, and the kernel's wait when it exits, take longer than an update itself. */
-export class NftSession {
-  #nft: ReturnType<typeof startNft> | undefined;
-  #isUsable = true;
-
-  /** Runs a script that fails if it is run twice. Calls must not overlap. @throws ShoalError not-ready */
-  async run(script: string): Promise<void> {
-    if (!this.#isUsable || script.length > SHORT_BYTES || /^table /m.test(script)) return loadTable({ script });
-    if (performance.now() > (this.#nft?.usedUntilMs ?? 0)) this.#stop();
-    this.#nft ??= startNft();
-    if (await this.#nft.run(script.trim().replaceAll('\n', '; '))) return;
-    this.#stop();
-    // This reports the error. If there is none, the interactive mode of this nft is at fault.
-    await loadTable({ script });
-    this.#isUsable = false;
+  constructor() {
+    for (const source of [this.#child, this.#child.stdin]) source.on('error', () => this.stop());
+    this.#child.on('exit', () => this.stop());
   }
 
-  #stop(): void {
+  /** Runs a file as one transaction. nft reads its input byte by byte, which would be slow for the script itself. Resolves to whether it has succeeded. */
+  async run(path: string): Promise<boolean> {
+    this.#idle.refresh();
+    this.#child.stdin.write(`include "${path}"\n${END}\n`);
+    let errors = 0;
+    for (let line = await this.#errorLines.next(); !line.done; line = await this.#errorLines.next()) {
+      if (/error/i.test(line.value)) errors += 1;
+      if (!line.value.includes(END)) continue;
+      if (errors !== 1 || ++this.#updates >= UPDATES_MAX) this.stop();
+      return errors === 1;
+    }
+    return false;
+  }
+
+  stop(): void {
+    this.isOpen = false;
+    clearTimeout(this.#idle);
+    this.#child.kill('SIGKILL');
+  }
+}
+
+/** Runs the updates of all tables in one nft process. Starting nft, and the kernel's wait when it exits, take longer than an update itself. */
+export class NftSession {
+  readonly #turns = new Limiter(1);
+  #nft: Nft | undefined;
+  #isUsable = true;
+  readonly #path: string;
+
+  /** @param directory the service's state directory, which is in memory */
+  constructor(directory: string) {
+    this.#path = join(directory, 'update.nft');
+  }
+
+  /** Runs a script that fails if it is run twice. @throws ShoalError not-ready */
+  run(script: string): Promise<void> {
+    return this.#turns.run(async () => {
+      if (!this.#isUsable || /^table /m.test(script)) return loadTable({ script });
+      if (!this.#nft?.isOpen) this.#nft = new Nft();
+      writeFileSync(this.#path, script, { mode: 0o600 });
+      if (await this.#nft.run(this.#path)) return;
+      // This reports the error. If there is none, the interactive mode of this nft is at fault.
+      await loadTable({ script });
+      this.#isUsable = false;
+    });
+  }
+
+  stop(): void {
     this.#nft?.stop();
-    this.#nft = undefined;
   }
 }

@@ -3,10 +3,11 @@ import { join } from 'node:path';
 import { KeyedQueue } from '../../../foundation/lib/keyed-queue.ts';
 import { readIfPresent, writePrivateFile } from '../../../foundation/lib/local-files.ts';
 import type { NetworkModel } from '../core/network-model.ts';
-import { BRIDGE } from '../core/network-state.ts';
-import { type ContainerLink, type PortBindings, renderPortRules } from '../core/port-rules.ts';
+import { BRIDGE, type NetworkState } from '../core/network-state.ts';
+import { type ContainerLink, NO_IPV6_RULE, type PortBindings, PortRules } from '../core/port-rules.ts';
 import { TABLE } from '../core/ruleset.ts';
 import { listIfPresent, loadTable } from './kernel.ts';
+import type { NftSession } from './nft-session.ts';
 import { run } from './run.ts';
 import type { TaskFailures } from './task-failures.ts';
 
@@ -26,14 +27,17 @@ interface Veth {
 export class PortFilter {
   readonly #path: string;
   readonly #failures: TaskFailures;
+  readonly #nft: NftSession;
   readonly #state: () => NetworkModel | undefined;
   readonly #changes = new KeyedQueue(WAITING_MAX);
   #bindings: PortBindings = { ports: [], starting: [] };
-  #loadedStamp: string | undefined;
+  /** What the kernel has, if that is known, and the state that it was made from. */
+  #loaded: { readonly rules: PortRules; readonly state: NetworkState } | undefined;
 
-  constructor(directory: string, failures: TaskFailures, state: () => NetworkModel | undefined) {
+  constructor(directory: string, failures: TaskFailures, nft: NftSession, state: () => NetworkModel | undefined) {
     this.#path = join(directory, 'ports.json');
     this.#failures = failures;
+    this.#nft = nft;
     this.#state = state;
   }
 
@@ -69,37 +73,47 @@ export class PortFilter {
 
   /** Follows a new state, which may exempt other containers. A failure becomes the service's warning. */
   async update(): Promise<void> {
-    if (this.#render(this.#bindings)?.stamp === this.#loadedStamp) return;
+    if (this.#relevantState() === this.#loaded?.state) return;
     await this.#failures.attempt(LOADING, () => this.#changes.run('', () => this.#load(this.#bindings)));
   }
 
   /** Restores the tables if they were changed from outside. */
   async repair(): Promise<void> {
     const check = async (): Promise<void> => {
-      const stamp = this.#render(this.#bindings)?.stamp ?? '';
-      const chains = await Promise.all(
-        ['bridge', 'ip6'].map((family) => listIfPresent('chain', family, TABLE, 'prerouting')),
-      );
-      this.#loadedStamp = chains.every((rules) => rules.includes(stamp)) ? stamp : undefined;
+      const state = this.#relevantState();
+      if (state === undefined) return;
+      const rules = new PortRules();
+      rules.update(state, this.#bindings);
+      const [bridge, ipv6] = await Promise.all([
+        listIfPresent('table', 'bridge', TABLE),
+        listIfPresent('table', 'ip6', TABLE),
+      ]);
+      const isIntact = bridge.includes(rules.stamp) && rules.table.hasSizeOf(bridge) && ipv6.includes(NO_IPV6_RULE);
+      this.#loaded = isIntact ? { rules, state } : undefined;
       await this.#load(this.#bindings);
     };
     await this.#failures.attempt(LOADING, () => this.#changes.run('', check));
   }
 
-  #render(bindings: PortBindings) {
+  /** Only the rules for a container that routes depend on the containers of other hosts. Otherwise the same state is the same object. */
+  #relevantState(): NetworkState | undefined {
     const model = this.#state();
-    // Only the rules for a container that routes depend on the containers of other hosts.
-    const state = model?.local.containers.some((each) => each.canUseAnyAddress) ? model.state() : model?.local;
-    return state && renderPortRules(state, bindings);
+    return model?.local.containers.some((each) => each.canUseAnyAddress) ? model.state() : model?.local;
   }
 
+  /** Changes only what differs. If that fails, it replaces the tables. A state that arrives meanwhile has its own turn. */
   async #load(bindings: PortBindings): Promise<void> {
-    const rules = this.#render(bindings);
-    if (rules !== undefined && rules.stamp !== this.#loadedStamp) await loadTable(rules);
-    this.#loadedStamp = rules?.stamp;
+    const state = this.#relevantState();
+    if (state !== undefined) {
+      const rules = this.#loaded?.rules ?? new PortRules();
+      const script = rules.update(state, bindings);
+      const canUpdate = this.#loaded !== undefined;
+      this.#loaded = undefined;
+      if (!canUpdate) await loadTable(rules);
+      else if (script !== '') await this.#nft.run(script).catch(() => loadTable(rules));
+      this.#loaded = { rules, state };
+    }
     this.#bindings = bindings;
-    // The state may have changed meanwhile.
-    if (this.#render(bindings)?.stamp !== rules?.stamp) await this.#load(bindings);
   }
 }
 

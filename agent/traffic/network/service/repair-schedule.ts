@@ -1,5 +1,5 @@
 import type { Controller, Controllers } from '../../../foundation/lib/controllers/controller.ts';
-import { type AffectedPart, affectedPart, updatedChainOf } from '../core/kernel-events.ts';
+import { type AffectedPart, affectedPart, containerLinkOf, updatedChainOf } from '../core/kernel-events.ts';
 import { type MonitorDeps, monitorKernel } from './kernel-monitor.ts';
 
 const NAMES_EVERY_MS = 60_000;
@@ -14,7 +14,10 @@ export const RETRY_MAX_MS = 30_000;
 
 /** What the service can check and repair. Each function throws ShoalError if its part still has a problem. */
 type Repairs = Readonly<
-  Record<'all' | 'links' | 'names' | 'bridge' | 'table' | 'reload' | 'ports' | 'iptables', () => Promise<void>>
+  { 'new-ports': (ports: readonly string[]) => Promise<void> } & Record<
+    'all' | 'links' | 'names' | 'bridge' | 'table' | 'reload' | 'ports' | 'iptables',
+    () => Promise<void>
+  >
 >;
 
 type Part = keyof Repairs | 'chains';
@@ -33,6 +36,7 @@ export class RepairSchedule {
   readonly #controller: Controller;
   /** The chains that have lost a rule, and got none since. An update leaves only those that it has deleted. */
   readonly #shortened = new Set<string>();
+  readonly #newPorts = new Set<string>();
   #isRetrying = false;
 
   constructor(deps: RepairScheduleDeps, repairs: Repairs) {
@@ -47,7 +51,7 @@ export class RepairSchedule {
           return this.#shortened.clear();
         }
         if (part === 'all') this.#isRetrying = false;
-        await repairs[part]().catch((error: unknown) => {
+        await (part === 'new-ports' ? repairs[part](this.#takeNewPorts()) : repairs[part]()).catch((error: unknown) => {
           // After a failure in one part, the full check retries and reports the problem.
           if (part !== 'all') return this.retry();
           this.#isRetrying = true;
@@ -71,10 +75,23 @@ export class RepairSchedule {
           const chain = updatedChainOf(line);
           if (chain) this.#shortened[chain.isDeletion ? 'add' : 'delete'](chain.name);
           const part = chain ? 'chains' : affectedPart(line);
-          if (part !== undefined) check(part);
+          const port = part === 'bridge' ? containerLinkOf(line) : undefined;
+          if (port !== undefined) this.#portAdded(port);
+          else if (part !== undefined) check(part);
         });
       },
     });
+  }
+
+  #portAdded(port: string): void {
+    this.#newPorts.add(port);
+    this.#controller.wake('new-ports', LINKS_SOON_MS);
+  }
+
+  #takeNewPorts(): string[] {
+    const ports = [...this.#newPorts];
+    this.#newPorts.clear();
+    return ports;
   }
 
   /** Checks the interfaces at once, and then everything, because Docker adds firewall rules when it creates a bridge. */

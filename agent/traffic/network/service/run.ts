@@ -30,9 +30,12 @@ export function failure(program: string, error: Error | undefined, stderr: strin
 export const run = (program: string, args: readonly string[], input = ''): Promise<string> =>
   execute(program, [program, ...args], input);
 
-/** Like `run`, for a program that opens `/dev/stdin`. Node.js gives its children a socket, which cannot be opened, so `sh` adds a pipe. */
+/** Node.js gives its children a socket as their input, which cannot be opened as `/dev/stdin`. This prefix adds a pipe. */
+const THROUGH_PIPE = ['sh', '-c', 'cat | "$@"', 'sh'] as const;
+
+/** Like `run`, for a program that opens `/dev/stdin`. */
 export const runWithPipe = (program: string, args: readonly string[], input: string): Promise<string> =>
-  execute(program, ['sh', '-c', 'cat | "$@"', 'sh', program, ...args], input);
+  execute(program, [...THROUGH_PIPE, program, ...args], input);
 
 function execute(program: string, [file, ...args]: readonly [string, ...string[]], input: string): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -46,9 +49,16 @@ function execute(program: string, [file, ...args]: readonly [string, ...string[]
 }
 
 /** Passes each line of a program's output to `onLine`. Resolves to its exit code, and to the error for a caller that did not expect it. */
-function stream(name: string, command: readonly string[], signal: AbortSignal, onLine: (line: string) => void) {
+function stream(
+  name: string,
+  command: readonly string[],
+  signal: AbortSignal,
+  onLine: (line: string) => void,
+  input = '',
+) {
   // setpriv makes the kernel end the program if this process is killed.
   const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], { signal, killSignal: 'SIGKILL' });
+  child.stdin.on('error', () => undefined).end(input);
   let stderr = '';
   createInterface(child.stdout).on('line', onLine);
   child.stderr.on('data', (chunk) => {
@@ -62,14 +72,16 @@ function stream(name: string, command: readonly string[], signal: AbortSignal, o
   });
 }
 
-/** Like `run`, for output that may be too large to hold. Returns the number of lines that meet a condition. */
-export async function countLines(program: string, args: readonly string[], isCounted: (line: string) => boolean) {
-  let count = 0;
-  const { code, error } = await stream(program, [program, ...args], deadlineAfter(TIMEOUT_MS), (line) => {
-    if (isCounted(line)) count += 1;
-  });
+/** Like `run`, for output that may be too large to hold. Passes each line to `onLine`. */
+export async function readLines(
+  program: string,
+  args: readonly string[],
+  onLine: (line: string) => void,
+  input = '',
+): Promise<void> {
+  const command = [...(input === '' ? [] : THROUGH_PIPE), program, ...args];
+  const { code, error } = await stream(program, command, deadlineAfter(TIMEOUT_MS), onLine, input);
   if (code !== 0) throw error;
-  return count;
 }
 
 /** Runs a program that is not meant to end. Resolves to the reason if it does, and to undefined once the signal aborts. */

@@ -141,10 +141,10 @@ describe('a hostile worker', () => {
     const { containerId, address } = endpointsOn(1, 'db')[0] ?? expect.unreachable();
     const forbidden = { code: 'forbidden' };
     await expect(
-      callFrom(4, 'network.withdraw', { containerIds: [containerId], addresses: [address] }),
+      callFrom(4, 'network.withdraw', { containerIds: [containerId], apps: [], addresses: [address] }),
     ).rejects.toMatchObject(forbidden);
     await expect(callFrom(4, 'network.lease', { network: 'lan', containerId })).rejects.toMatchObject(forbidden);
-    expect(await callFrom(4, 'network.withdraw', { containerIds: [containerId], addresses: [] })).toEqual({
+    expect(await callFrom(4, 'network.withdraw', { containerIds: [containerId], apps: [], addresses: [] })).toEqual({
       inFlight: 0,
     });
   });

@@ -1,35 +1,21 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
 import { containerOf, type Host, PATIENTLY, signal, Testbed } from './testbed.ts';
+import { Wrappers } from './wrappers.ts';
 
-const PATH = `${process.env.PATH}:/usr/sbin:/sbin`;
 let bed: Testbed;
-let wrappers: string;
+let wrappers: Wrappers;
 
 beforeEach(async () => {
-  wrappers = mkdtempSync(join(tmpdir(), 'shoal-wrappers-'));
-  vi.stubEnv('PATH', `${wrappers}:${PATH}`);
+  wrappers = new Wrappers();
   bed = await Testbed.create();
 });
 
 afterEach(() => {
   bed.destroy();
-  vi.unstubAllEnvs();
-  rmSync(wrappers, { recursive: true });
+  wrappers[Symbol.dispose]();
 });
-
-/** Makes a program fail with this error whenever its arguments match a shell pattern. */
-function breakProgram(program: string, pattern: string, error: string) {
-  const path = join(wrappers, program);
-  const script = `#!/bin/sh
-    case "$*" in ${pattern}) echo >>"$0.failures"; echo '${error}' >&2; exit 1 ;; esac
-    PATH='${PATH}' exec ${program} "$@"`;
-  writeFileSync(path, script, { mode: 0o755 });
-  return { repair: () => rmSync(path), failures: () => readFileSync(`${path}.failures`).length };
-}
 
 const reported = (host: Host, field: 'problem' | 'warning') =>
   expect.poll(async () => {
@@ -39,14 +25,14 @@ const reported = (host: Host, field: 'problem' | 'warning') =>
 const occurrences = (output: string, text: string) => output.split(text).length - 1;
 
 it('a monitor that fails is reported with its error, which is logged once', async () => {
-  breakProgram('nft', 'monitor*', 'syntax error');
+  wrappers.break('nft', 'monitor*', 'syntax error');
   const host = await bed.addHost(1);
   await reported(host, 'warning').toBe('nft monitor rules failed: syntax error');
   expect(occurrences(host.service.output(), 'syntax error')).toBe(1);
 });
 
 it('the tunnel comes up although wg may open no files', async () => {
-  breakProgram('wg', `*${tmpdir()}/*`, 'fopen: Permission denied');
+  wrappers.break('wg', `*${tmpdir()}/*`, 'fopen: Permission denied');
   const [first, second] = [await bed.addHost(1), await bed.addHost(2)];
   await bed.apply();
   await expect
@@ -61,7 +47,7 @@ it.each([
   ['nft', '-f*'],
 ])('"%s %s" is not run again for each request while it fails, and recovers', async (program, pattern) => {
   const REQUESTS = 50;
-  const broken = breakProgram(program, pattern, 'Permission denied');
+  const broken = wrappers.break(program, pattern, 'Permission denied');
   const host = await bed.addHost(1);
   const outcome = async () => {
     const error = await bed.apply().catch(String);
@@ -79,7 +65,7 @@ it.each([
 it.each(['--interactive', '-f*'])('an update needs only one way to run nft, so "nft %s" may fail', async (pattern) => {
   const host = await bed.addHost(1);
   let sequence = (await host.dataplane.apply(bed.stateOf(host), signal)) ?? 0;
-  breakProgram('nft', pattern, 'not supported');
+  wrappers.break('nft', pattern, 'not supported');
   for (const address of ['10.208.1.2', '10.208.2.2', '10.208.1.3']) {
     const apps = [['shop/web', { containers: [{ ...containerOf(host, 'web', address), networks: ['a'] }] }]] as const;
     expect(await host.dataplane.update(sequence, { settings: {}, apps }, signal)).toBe(++sequence);
@@ -88,7 +74,7 @@ it.each(['--interactive', '-f*'])('an update needs only one way to run nft, so "
 });
 
 it('a conntrack that fails is reported until it works again', async () => {
-  const broken = breakProgram('conntrack', '*', 'Operation not supported');
+  const broken = wrappers.break('conntrack', '*', 'Operation not supported');
   const host = await bed.addHost(1);
   await host.dataplane.countConnections([], signal);
   await reported(host, 'warning').toBe('conntrack failed: Operation not supported');
@@ -98,8 +84,8 @@ it('a conntrack that fails is reported until it works again', async () => {
 });
 
 it('the error of a wireguard-go that cannot start is logged once, and is the reported cause', async () => {
-  breakProgram('ip', '*"type wireguard"', 'Unknown device type');
-  breakProgram('wireguard-go', '*', '/dev/net/tun does not exist');
+  wrappers.break('ip', '*"type wireguard"', 'Unknown device type');
+  wrappers.break('wireguard-go', '*', '/dev/net/tun does not exist');
   const host = await bed.addHost(1);
   await expect.poll(() => host.namespace.sh('cat /run/wireguard/*.output'), PATIENTLY).toContain('tun');
   await expect.poll(host.wireguard.output, PATIENTLY).toContain('/dev/net/tun');

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
-import type { CreateContainer } from '../../../../agent/foundation/docker/engine.ts';
-import { subnetRecords } from '../../../../agent/foundation/hosts/records.ts';
-import type { CatalogWrite } from '../../../../agent/foundation/mesh/core/records/draft.ts';
-import { chooseSubnet } from '../../../../agent/traffic/network/core/address-plan.ts';
-import { appAddressRecords } from '../../../../agent/traffic/network/records.ts';
-import { appRecords, stackRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
-import { engineName } from '../../../../agent/workloads/runtime/core/engine-name.ts';
-import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
-import { numberToAddress, parseCidr } from '../../../../protocol/foundation/ipv4.ts';
-import { type ContainerId, newId } from '../../../../protocol/ids.ts';
-import { MemoryMesh } from '../../../../test/framework/memory-mesh.ts';
-import { deployed, deployOf } from '../../../../test/sim/framework/agent-scenario.ts';
+import type { CreateContainer } from '../../../agent/foundation/docker/engine.ts';
+import { subnetRecords } from '../../../agent/foundation/hosts/records.ts';
+import type { CatalogWrite } from '../../../agent/foundation/mesh/core/records/draft.ts';
+import { chooseSubnet } from '../../../agent/traffic/network/core/address-plan.ts';
+import { appAddressRecords } from '../../../agent/traffic/network/records.ts';
+import { appRecords, stackRecords, versionRecords } from '../../../agent/workloads/apps/records.ts';
+import { engineName } from '../../../agent/workloads/runtime/core/engine-name.ts';
+import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
+import { numberToAddress, parseCidr } from '../../../protocol/foundation/ipv4.ts';
+import { type ContainerId, newId } from '../../../protocol/ids.ts';
+import { MemoryMesh } from '../../framework/memory-mesh.ts';
+import { deployed, deployOf } from './agent-scenario.ts';
 
 const APPS_PER_STACK = 10;
 const { signal } = new AbortController();
@@ -36,8 +36,17 @@ async function template(replicas: number) {
   };
 }
 
-/** Starts the containers of many apps on the engines of a mesh whose agents do not run yet. Returns the records of these apps. */
-export async function storeApps(mesh: MemoryMesh, apps: number, replicas: number): Promise<CatalogWrite[]> {
+/**
+ * Starts the containers of many apps on the engines of a mesh whose agents do not run yet. Returns the records of these apps.
+ *
+ * @param hosts how many hosts get containers, counted from h1
+ */
+export async function storeApps(
+  mesh: MemoryMesh,
+  apps: number,
+  replicas: number,
+  hosts = mesh.hosts.length,
+): Promise<CatalogWrite[]> {
   const from = await template(replicas);
   const records = new Map<string, object>();
   const subnets: string[] = [];
@@ -61,7 +70,7 @@ export async function storeApps(mesh: MemoryMesh, apps: number, replicas: number
     records.set(versionRecords.key(stack, app, 1), { ...from.version, ...owner });
     records.set(appAddressRecords.key(stack, app), { ...from.allocation, ...owner, address: appAddress });
     for (let replica = 0; replica < replicas; replica++) {
-      const [host, slot] = [starts.length % subnets.length, Math.floor(starts.length / subnets.length)];
+      const [host, slot] = [starts.length % hosts, Math.floor(starts.length / hosts)];
       const id = newId<ContainerId>('container', mesh.clock.nowMs(), () => mesh.clock.random());
       const address = numberToAddress(parseCidr(subnets[host] ?? '').first + 2 + slot);
       const labels = {
