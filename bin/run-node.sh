@@ -25,6 +25,16 @@ run_node() { # BUNDLE SOURCE NODE-OPTION ARGUMENT...
   (bundle_is_current) || entry=$root/$2
   option=$3
   shift 3
+  # Without the --, Node.js takes an --env-file among the arguments as its own.
+  # shellcheck disable=SC2086 # It is a list of options.
+  exec "$node" "$option" $heap_options -- "$entry" "$@"
+}
+
+heap_options=
+
+# For a process that runs all the time. A command would start a third more slowly, because any option for V8 makes Node.js compile
+# its own modules again.
+save_memory() {
   # MALLOC_ARENA_MAX (one malloc arena for all threads) and --max-semi-space-size (a small young generation) each reduce the memory
   # of an idle agent by about 10 % (scripts/bench/run agent).
   export MALLOC_ARENA_MAX=1
@@ -32,6 +42,5 @@ run_node() { # BUNDLE SOURCE NODE-OPTION ARGUMENT...
   export MALLOC_MMAP_THRESHOLD_=32768
   # V8 lets the heap grow to four times its live size before it collects. An upload that only creates garbage then adds up to 190 MiB.
   # --heap-growing-percent limits that (test/conformance/daemon/bombs.test.ts).
-  # Without the --, Node.js takes an --env-file among the arguments as its own.
-  exec "$node" "$option" --max-semi-space-size=1 --heap-growing-percent=50 -- "$entry" "$@"
+  heap_options='--max-semi-space-size=1 --heap-growing-percent=50'
 }

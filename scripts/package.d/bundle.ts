@@ -1,6 +1,6 @@
 import { isAbsolute, join, resolve } from 'node:path';
 import { transform } from 'esbuild';
-import { build, type Plugin } from 'rolldown';
+import { build, type CodeSplittingGroup, type Plugin } from 'rolldown';
 import { build as buildPage } from 'vite';
 import { english } from '../../protocol/messages/english.ts';
 
@@ -24,8 +24,8 @@ const UNUSED = [
   ['fastify/lib/schema-controller.js', '@fastify/fast-json-stringify-compiler'],
 ] as const;
 
-/** An `import` of a built-in module reads all its exports. For these, that loads fetch, WebSocket and the root certificates. */
-const COSTLY_BUILT_INS = /^node:(http|tls)$/;
+/** An `import` of a built-in module reads all its exports. For these, that loads fetch, WebSocket, the root certificates or streams. */
+const COSTLY_BUILT_INS = /^node:(fs|http|process|tls)$/;
 
 /** Bundles a CommonJS stand-in for the modules above. Those of built-in modules read an export only when it is used. */
 const standIns: Plugin = {
@@ -66,11 +66,55 @@ const minify = (target: string): Plugin => ({
     ).code,
 });
 
-/** Every process loads the English messages. V8 reads them five times faster as JSON than as code. */
-const messagesAsJson = replaceFile(
-  'protocol/messages/english.ts',
-  `export const english = JSON.parse(${JSON.stringify(JSON.stringify(english))});`,
-);
+/**
+ * Most commands and the network service never need the 400 kB of English messages, so they are read on first use. The file is opened
+ * at once, because a service can outlive its release.
+ */
+const messagesOnDemand: Plugin = {
+  name: 'messages-on-demand',
+  load: {
+    filter: { id: join(ROOT, 'protocol/messages/english.ts') },
+    handler() {
+      const file = this.emitFile({ type: 'asset', fileName: 'messages.json', source: JSON.stringify(english) });
+      return `import { closeSync, openSync, readFileSync } from 'node:fs';
+        const descriptor = openSync(new URL(import.meta.ROLLUP_FILE_URL_${file}));
+        let messages;
+        function read() {
+          if (messages === undefined) {
+            messages = JSON.parse(readFileSync(descriptor, 'utf8'));
+            closeSync(descriptor);
+          }
+          return messages;
+        }
+        export const english = new Proxy({}, {
+          get: (_, code) => read()[code],
+          getOwnPropertyDescriptor: (_, code) => Object.getOwnPropertyDescriptor(read(), code),
+        });`;
+    },
+  },
+};
+
+/** Every command loads the first file. Most commands import what the second one does, which has `shoal ps`. */
+const CLI_ROOTS = ['agent/cli/run.ts', 'agent/cli/commands/workloads/container.ts'].map((file) => join(ROOT, file));
+
+/** Node.js takes longer to load a file than to compile 10 kB, so what these roots import goes into two files instead of 40. */
+function cliGroup(): CodeSplittingGroup {
+  let imported: Set<string> | undefined;
+  return {
+    debugName: 'cli',
+    name(id, context) {
+      if (imported === undefined) {
+        imported = new Set(CLI_ROOTS);
+        // The loop also visits the modules that it adds.
+        for (const each of imported)
+          for (const next of context.getModuleInfo(each)?.importedIds ?? []) imported.add(next);
+      }
+      if (!imported.has(id) || CLI_ROOTS.includes(id)) return null;
+      // The network service and the image thread need some of the protocol too, and none of the CLI.
+      return /\/(agent\/cli|node_modules)\//.test(id) ? 'cli' : 'common';
+    },
+  };
+}
 
 interface BundleOptions {
   /** Source files by the name of their bundle. Default: the CLI with the agent, and its services. */
@@ -96,11 +140,17 @@ export async function bundleAgent(dir: string, options: BundleOptions = {}): Pro
     resolve: { symlinks: false },
     platform: 'node',
     external: [...EXTERNAL, ...OPTIONAL_ADDONS],
-    plugins: [...plugins, standIns, messagesAsJson, minify(target)],
+    plugins: [...plugins, standIns, messagesOnDemand, minify(target)],
     // Bundled CommonJS packages need these.
     transform: { define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' } },
     preserveEntrySignatures: false,
-    output: { dir, format: 'esm', chunkFileNames: 'chunks/[name]-[hash].js', minify: false },
+    output: {
+      dir,
+      format: 'esm',
+      chunkFileNames: 'chunks/[name]-[hash].js',
+      minify: false,
+      codeSplitting: { groups: [cliGroup()], includeDependenciesRecursively: false },
+    },
   });
   return output
     .flatMap((file) => (file.type === 'chunk' ? Object.entries(file.modules) : []))

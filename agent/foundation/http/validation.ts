@@ -10,6 +10,8 @@ type Validate = ReturnType<FastifySchemaCompiler<object>>;
  * error, because a malicious 1 MB body could otherwise produce a million of them.
  */
 const customOptions = { coerceTypes: false, removeAdditional: false, allErrors: false, useDefaults: true } as const;
+/** Checking the schemas and optimizing the code would be two thirds of the time of a route's first request. A test checks all schemas. */
+const compileOptions = { validateSchema: false, code: { optimize: false } } as const;
 /** An invalid body up to this length is validated again, to report all its invalid fields. */
 const FULL_REPORT_LENGTH_MAX = 8_192;
 
@@ -32,7 +34,7 @@ export function lazyValidation(namedSchemas: () => Record<string, unknown>): Fas
     let compile: ReturnType<BuildCompilerFromPool> | undefined;
     return (schema: object) => {
       compile ??= createCompilers()(namedSchemas() as NamedSchemas, {
-        customOptions: { ...customOptions, allErrors, verbose: allErrors },
+        customOptions: { ...customOptions, ...compileOptions, allErrors, verbose: allErrors },
       });
       return compile({ schema }) as Validate;
     };
