@@ -3,6 +3,7 @@
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { benchmarkPage } from './generate/benchmark-page.ts';
 import { lists } from './generate/lists.ts';
 import { programs } from './generate/programs.ts';
 import { protobuf } from './generate/protobuf.ts';
@@ -17,6 +18,7 @@ const generators: readonly ((root: string) => Promise<readonly Generated[]>)[] =
   protobuf,
   lists,
   programs,
+  benchmarkPage,
   // These load the agent, which imports the files that are generated above.
   async (root) => (await import('./generate/openapi.ts')).openApi(root),
   async () => (await import('./generate/cli-reference.ts')).cliReference(),

@@ -2,12 +2,21 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { deployed } from '../../test/framework/deploys.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../test/framework/real-host.ts';
-import { agentPid, startedAtMs, waitUntilAllAlive } from './lib/agent-process.ts';
+import { measureStart, waitUntilAllAlive } from './lib/agent-process.ts';
 import { bursts, measureBurst } from './lib/bursts.ts';
 import { lagOf } from './lib/event-loop.ts';
 import { measureIdle } from './lib/idle.ts';
-import { Observer } from './lib/observer.ts';
-import { chosenParts, isQuick, median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
+import {
+  chosenParts,
+  isQuick,
+  median,
+  recordFigure,
+  round,
+  runs,
+  table,
+  waitForIdle,
+  writeResults,
+} from './lib/results.ts';
 import { Shoal } from './lib/shoal.ts';
 
 /**
@@ -21,42 +30,17 @@ const IDLE_SECONDS = isQuick ? 15 : 60;
 /** After a deploy, an agent collects its garbage once, and V8 finishes compiling. */
 const SETTLE_MS = 30_000;
 const LAG_MS = isQuick ? 5_000 : 30_000;
-const POLL_MS = 10;
 
-/** Restarts an agent and measures the time from process start, including bin/shoal, until `/livez` and `/readyz` return 200. */
-async function measureStart(cluster: RealCluster, host: RealHost): Promise<{ livezMs: number; readyzMs: number }> {
-  const stopped = agentPid(host);
-  process.kill(stopped, 'SIGTERM');
-  while (isRunning(stopped)) await delay(POLL_MS);
-  await waitForIdle();
-  const observer = await Observer.of(host);
-  const waitForOk = async (path: string) => {
-    while ((await observer.get(path).catch(() => undefined))?.status !== 200) await delay(POLL_MS);
-    return Date.now();
-  };
-  const started = cluster.script('start', host.name, 'agent');
-  const liveAtMs = await waitForOk('/livez');
-  const readyAtMs = await waitForOk('/readyz');
-  await started;
-  observer.close();
-  const startMs = startedAtMs(agentPid(host));
-  return { livezMs: round(liveAtMs - startMs), readyzMs: round(readyAtMs - startMs) };
+/** Measures a command from start to exit. The host's shell takes the time, so entering the host is not included. */
+async function measureCommand(host: RealHost, ...command: string[]): Promise<number> {
+  const script = 'TIMEFORMAT=%R; { time "$@" >/dev/null 2>&1; } 2>&1';
+  return round(1_000 * Number(await host.exec('bash', '-ec', script, 'bash', ...command)));
 }
 
-/** Measures `shoal ps` from start to exit. The host's shell takes the time, so entering the host is not included. */
-async function measurePs(host: RealHost): Promise<number> {
+async function measureRestart(host: RealHost) {
+  await host.stop('agent');
   await waitForIdle();
-  return round(
-    1_000 * Number(await host.exec('bash', '-ec', 'TIMEFORMAT=%R; { time shoal ps >/dev/null 2>&1; } 2>&1')),
-  );
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
+  return measureStart(host);
 }
 
 async function measureIdleAgent(): Promise<void> {
@@ -74,24 +58,35 @@ async function measureIdleAgent(): Promise<void> {
     await delay(LAG_MS);
     const eventLoopLagMs = await lagOf(cluster.host(2));
     const psMs: number[] = [];
-    for (let run = 0; run < runs(11); run++) psMs.push(await measurePs(cluster.host(1)));
-    const ps = { medianMs: median(psMs), targetMs: 120 };
+    const emptyMs: number[] = [];
+    for (let run = 0; run < runs(11); run++) {
+      await waitForIdle();
+      psMs.push(await measureCommand(cluster.host(1), 'shoal', 'ps'));
+      emptyMs.push(await measureCommand(cluster.host(1), process.execPath, '/dev/null'));
+    }
+    const ps = { medianMs: median(psMs), targetMs: 2 * median(emptyMs) };
     const starts: Awaited<ReturnType<typeof measureStart>>[] = [];
-    for (let run = 0; run < STARTS; run++) starts.push(await measureStart(cluster, cluster.host((run % HOSTS) + 1)));
+    for (let run = 0; run < STARTS; run++) starts.push(await measureRestart(cluster.host((run % HOSTS) + 1)));
     const livezMs = starts.map((start) => start.livezMs);
     const readyzMs = starts.map((start) => start.readyzMs);
     const targets = { rssMiB: 150, cpuPercent: 1 };
+    recordFigure('idleCpu', idle.cpuPercents);
+    recordFigure('start', readyzMs);
+    recordFigure('ps', psMs, emptyMs);
     writeResults('agent', {
       hosts: HOSTS,
       containers: CONTAINERS,
       targets,
-      idle,
+      idle: idle.summary,
       eventLoopLagMs,
       ps: { ...ps, all: psMs },
       start: { livezMs: median(livezMs), readyzMs: median(readyzMs), all: starts },
     });
-    table('idle agent', { [`median of ${HOSTS}`]: idle, target: targets });
-    table('ms', { 'event-loop lag': eventLoopLagMs, start: { livez: median(livezMs), readyz: median(readyzMs) } });
+    table('idle agent', { [`median of ${HOSTS}`]: idle.summary, target: targets });
+    table('ms', {
+      'event-loop lag': eventLoopLagMs,
+      start: { livez: round(median(livezMs)), readyz: round(median(readyzMs)) },
+    });
     table('CLI', { 'shoal ps': ps });
   } finally {
     await cluster.down();

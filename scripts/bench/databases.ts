@@ -6,7 +6,7 @@ import type { Container } from '../../protocol/schemas/foundation/host.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../test/framework/real-host.ts';
 import { waitFor } from '../../test/framework/wait.ts';
-import { chosenParts, isQuick, median, round, runs, table, writeResults } from './lib/results.ts';
+import { chosenParts, isQuick, median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
 
 // Compares pgbench on `shoal db` with the same servers in plain Docker. The client runs on the primary's host, and the two take turns.
 
@@ -38,8 +38,13 @@ async function compare(title: string, standbys: number) {
   for (const client of [inShoal, inPlain])
     await untilTrue(client, `SELECT count(replay_lsn) = ${standbys} FROM pg_stat_replication`);
   const [shoalTps, dockerTps]: [number[], number[]] = [[], []];
-  const tps = async (client: typeof inPlain) =>
-    Number(/tps = ([\d.]+)/.exec(await client(`pgbench -c 8 -T ${isQuick ? 10 : 30}`))?.[1]);
+  const tps = async (client: typeof inPlain) => {
+    // A checkpoint or the archiving of one turn must not run in the next.
+    await waitForIdle();
+    const output = await client(`pgbench -c 8 -T ${isQuick ? 10 : 30}`);
+    await client('psql -c CHECKPOINT');
+    return Number(/tps = ([\d.]+)/.exec(output)?.[1]);
+  };
   for (const client of [inShoal, inPlain]) await client('pgbench -iq -s 10');
   for (let pair = 0; pair < runs(3); pair++) {
     shoalTps.push(await tps(inShoal));
@@ -69,7 +74,7 @@ async function compareReplicated() {
       `docker run ${SERVER} --init --network host ${names} ${identity} ${mounts} ${image} python3 /replica.py run`,
     );
   }
-  return compare('three replicas', 2);
+  return compare('three replicas; only those of Shoal encrypt their network', 2);
 }
 
 try {

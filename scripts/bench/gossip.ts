@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { run as simulate } from './gossip-sim.ts';
 import { losses, measureDetection } from './lib/detection.ts';
@@ -26,7 +27,9 @@ async function onCluster<T>(agents: boolean, measure: (cluster: RealCluster) => 
 }
 
 const shoal = await onCluster(true, async (cluster) => {
-  const idle = await measureIdle(cluster.hosts, IDLE_SECONDS);
+  // Both systems get the same time to finish their start.
+  await delay(IDLE_SECONDS * 1_000);
+  const { summary: idle } = await measureIdle(cluster.hosts, IDLE_SECONDS);
   const visible = await measureVisibility(cluster, CHANGES);
   const detectedMs: Record<string, number[]> = {};
   const backMs: Record<string, number[]> = {};

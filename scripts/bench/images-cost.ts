@@ -74,7 +74,10 @@ async function layerOf(tracker: RealHost, run: number): Promise<Blob> {
   }
 }
 
-/** Measures a transfer from h1, which has the image, to h2. It ends when h2 has verified the image and stored it on disk. */
+/**
+ * Measures a transfer from h1, which has the image, to h2. It ends when h2 has verified the image and stored it on disk. The agents
+ * also serve the writes and polls of `seenDuring`, so their CPU time is an upper bound.
+ */
 async function transfer(cluster: RealCluster, upstream: Upstream, observers: readonly Observer[], run: number) {
   const [sender, taker] = [agentPid(cluster.host(1)), agentPid(cluster.host(2))];
   const repository = `cost/r${run}`;

@@ -3,7 +3,8 @@ import { contestants } from './lib/images/contestant.ts';
 import { newBytesOf, playRound, type Round } from './lib/images/round.ts';
 import { type Scenario, scenarios } from './lib/images/scenarios.ts';
 import { Testbed } from './lib/images/testbed.ts';
-import { isQuick, median, round, runs, table, writeResults } from './lib/results.ts';
+import type { RowId } from './lib/page/rows.ts';
+import { isQuick, median, recordFigure, round, runs, table, writeResults } from './lib/results.ts';
 
 /**
  * Pulls one image on all hosts at once, through Shoal and directly from a registry, over the same bandwidth-limited links.
@@ -18,6 +19,10 @@ const FLEETS = [
 ].filter(({ hosts }) => (process.env.BENCH_HOSTS ?? (isQuick ? '4' : '4,8')).split(',').includes(String(hosts)));
 const WANTED = process.env.BENCH_SCENARIOS?.split(',');
 const TARGETS = { overBound: 1.25, originCopies: 1.02, originGetsOfOne: 1 };
+const ROWS = new Map([
+  ['one layer', 'largeLayer'],
+  ['many small layers', 'smallLayers'],
+] as [string, RowId][]);
 
 let repositoryCount = 0;
 
@@ -91,6 +96,9 @@ async function measure({ hosts, mbit }: { hosts: number; mbit: number }) {
       const floorMs = Math.max(middle.engines?.lastBytesMs ?? Number.NaN, middle.shoal?.boundMs ?? Number.NaN);
       const title = `${hosts} hosts, ${mbit} Mbit/s, ${scenario.name}`;
       table(title, shown(middle));
+      const pulledMs = (name: string) => all[name]?.map(({ lastPulledMs }) => lastPulledMs) ?? [];
+      const row = ROWS.get(scenario.name);
+      if (row !== undefined && hosts === 4) recordFigure(row, pulledMs('shoal'), pulledMs('direct'));
       measured.push({
         scenario: scenario.name,
         hosts,

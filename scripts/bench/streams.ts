@@ -165,11 +165,11 @@ async function measureStreams(): Promise<void> {
     await waitUntilAllAlive(cluster.hosts);
     await cluster.host(1).api('PATCH', '/v1/stacks/bench', { body: {} });
     const owner = [cluster.host(2)];
-    const empty = await measureIdle(owner, IDLE_SECONDS);
+    const { summary: empty } = await measureIdle(owner, IDLE_SECONDS);
     for (const name of ['h1', 'h3'])
       await cluster.host(1).api('PATCH', `/v1/hosts/${name}`, { body: { cordoned: true } });
     await deployed(cluster.host(1), 'bench/many', { replicas: SAMPLED, spec: sh('exec sleep 100000', 8 * MiB) });
-    const sampled = await measureIdle(owner, IDLE_SECONDS);
+    const { summary: sampled } = await measureIdle(owner, IDLE_SECONDS);
     await deleteApp(cluster.host(1), 'bench/many');
 
     const shell = await onH2(cluster, 'shell', 'exec sleep 100000');

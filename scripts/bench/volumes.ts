@@ -7,7 +7,17 @@ import type { RealHost } from '../../test/framework/real-host.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { agentPid, rssBytesOf, waitUntilAllAlive } from './lib/agent-process.ts';
 import { measureFailover } from './lib/failover.ts';
-import { chosenParts, isQuick, median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
+import {
+  chosenParts,
+  isQuick,
+  median,
+  recordFigure,
+  round,
+  runs,
+  table,
+  waitForIdle,
+  writeResults,
+} from './lib/results.ts';
 import { measureBackups } from './lib/volume-backups.ts';
 import { measurePauses } from './lib/volume-pauses.ts';
 
@@ -100,6 +110,12 @@ async function measure(cluster: RealCluster, folder: string, sizeMb: number) {
       agentPeakMib,
     });
   }
+  if (sizeMb === 1_000)
+    recordFigure(
+      'move',
+      samples.map(({ moveMs }) => moveMs),
+      samples.map(({ rsyncMs }) => rsyncMs),
+    );
   const middle = (key: keyof (typeof samples)[number]) => round(median(samples.map((sample) => sample[key])));
   return {
     rsyncMs: middle('rsyncMs'),

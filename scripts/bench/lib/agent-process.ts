@@ -1,7 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { RealHost } from '../../../test/framework/real-host.ts';
 import { waitFor } from '../../../test/framework/wait.ts';
+import { timeUntil } from './time-until.ts';
 
 /** USER_HZ: the kernel counts a process' CPU time in hundredths of a second. */
 const MS_PER_TICK = 10;
@@ -27,6 +29,27 @@ export function processTree(pid: number): number[] {
 export function cpuMs(pid: number): number {
   const fields = statOf(pid);
   return (Number(fields[11]) + Number(fields[12])) * MS_PER_TICK;
+}
+
+/** Returns the CPU time of a process and of all programs that it has started, whether they still run or not, in milliseconds. */
+function treeCpuMs(pid: number): number {
+  try {
+    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
+    const ownMs = statOf(pid)
+      .slice(11, 15)
+      .reduce((sum, ticks) => sum + Number(ticks) * MS_PER_TICK, 0);
+    return children.reduce((sum, child) => sum + treeCpuMs(Number(child)), ownMs);
+  } catch {
+    // It has just ended.
+    return 0;
+  }
+}
+
+/** Returns a function that tells how much CPU time Shoal's processes on all hosts have used since this call, in milliseconds. */
+export function startCpuMeter(hosts: readonly RealHost[]) {
+  const totalMs = (unit: string) => hosts.reduce((sum, host) => sum + treeCpuMs(unitPid(host, unit)), 0);
+  const before = { agents: totalMs('agent'), network: totalMs('network') };
+  return () => ({ agentsCpuMs: totalMs('agent') - before.agents, networkCpuMs: totalMs('network') - before.network });
 }
 
 /** Returns the fields of proc_pid_stat(5), starting at the third. The second is a name in parentheses and may contain anything. */
@@ -86,11 +109,27 @@ export function linkBytes(pid: number): number {
   return receivedBytes + sentBytes;
 }
 
-/** Returns the start time of a process, in milliseconds since the epoch. The resolution is 10 ms. */
-export function startedAtMs(pid: number): number {
-  const ticks = Number(statOf(pid)[19]);
-  const upMs = Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]) * 1_000;
-  return Date.now() - upMs + ticks * MS_PER_TICK;
+/**
+ * Starts the stopped agent of a host. Returns the milliseconds from the appearance of its process until it is live, and until it is
+ * ready. Each poll starts a process that takes CPU time from the agent, so they are not frequent.
+ */
+export async function measureStart(host: RealHost): Promise<{ livezMs: number; readyzMs: number }> {
+  const pidFile = join(stateOf(host), 'agent');
+  const read = () => (existsSync(pidFile) ? readFileSync(pidFile, 'utf8') : '');
+  const stopped = read();
+  await host.tunnel(7420);
+  const started = host.start('agent');
+  while (read() === stopped || read() === '') await delay(2);
+  const startMs = performance.now();
+  const isOk = (path: string) =>
+    host.api('GET', path).then(
+      ({ status }) => status === 200,
+      () => false,
+    );
+  const livezMs = await timeUntil(startMs, () => isOk('/livez'));
+  const readyzMs = await timeUntil(startMs, () => isOk('/readyz'));
+  await started;
+  return { livezMs, readyzMs };
 }
 
 /** Waits until every host has seen all hosts as alive for one continuous second. */

@@ -5,9 +5,11 @@ import { createSite, eventually, imagesOf, Project, type Site } from '../../../t
 import { RealCluster } from '../../../test/framework/real-cluster.ts';
 import { RealHost } from '../../../test/framework/real-host.ts';
 import { waitUntilAllAlive } from './agent-process.ts';
-import { median, round, runs, table, waitForIdle } from './results.ts';
+import { type RowId, rows } from './page/rows.ts';
+import { median, recordFigure, round, runs, table, waitForIdle } from './results.ts';
 
 const REGISTRY = '127.0.0.1:5000';
+const PROBE_PAUSE_MS = 100;
 
 /** A tool that starts and removes a project. */
 interface Tool {
@@ -44,10 +46,12 @@ async function measure(tool: Tool, application: Application) {
   const project = await Project.create(tool.site, application);
   await waitForIdle();
   const startMs = performance.now();
-  await tool.up(project);
-  const commandMs = round(performance.now() - startMs);
-  await eventually(`${application.name} to serve`, () => application.probe(project), 0);
-  const worksMs = round(performance.now() - startMs);
+  const elapsedMs = () => round(performance.now() - startMs);
+  // The two commands wait for different things, so the probe does not wait for them.
+  const [commandMs, worksMs] = await Promise.all([
+    tool.up(project).then(elapsedMs),
+    eventually(`${application.name} to serve`, () => application.probe(project), PROBE_PAUSE_MS).then(elapsedMs),
+  ]);
   await tool.down(project);
   await rm(project.folder, { recursive: true });
   return { commandMs, worksMs };
@@ -57,8 +61,11 @@ async function compare(shoal: Tool, compose: Tool, application: Application) {
   const pairs = [];
   for (let pair = 0; pair < runs(3); pair++)
     pairs.push({ shoal: await measure(shoal, application), compose: await measure(compose, application) });
-  const shoalMs = median(pairs.map((pair) => pair.shoal.worksMs));
-  const composeMs = median(pairs.map((pair) => pair.compose.worksMs));
+  const ofShoal = pairs.map((pair) => pair.shoal.worksMs);
+  const ofCompose = pairs.map((pair) => pair.compose.worksMs);
+  if (application.name in rows) recordFigure(application.name as RowId, ofShoal, ofCompose);
+  const shoalMs = median(ofShoal);
+  const composeMs = median(ofCompose);
   return {
     shoalMs,
     composeMs,
@@ -69,7 +76,7 @@ async function compare(shoal: Tool, compose: Tool, application: Application) {
 }
 
 /**
- * Measures each application of `test/apps` from the command until that has returned and the application's probe passes: `shoal up` on
+ * Measures each application of `test/apps` from the command until the application's probe passes: `shoal up` on
  * three hosts, and `up --wait` of the program `dockerCompose` on a fourth. Every engine has the images, and all volumes are new.
  * One unmeasured deploy warms up each tool.
  */

@@ -15,7 +15,6 @@ export interface Contender {
   /** Pauses the system, so that it uses no resources during the other turns. */
   pause(): Promise<void>;
   deploy(app: string, replicas: number): Promise<void>;
-  scale(app: string, replicas: number): Promise<void>;
   remove(app: string): Promise<void>;
   /** Resolves when the system has finished its work on this app. Returns any measurements specific to that system. */
   settled(app: string): Promise<Readonly<Record<string, number>>>;

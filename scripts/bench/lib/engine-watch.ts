@@ -1,20 +1,31 @@
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
+import type { RealHost } from '../../../test/framework/real-host.ts';
 
 interface EngineEvent {
-  readonly Action: string;
+  readonly Action: keyof typeof STEPS;
   readonly id: string;
   readonly Actor: { readonly Attributes: { readonly name?: string } };
 }
 
+/** The steps of a container's life, by Docker's name for the event. `kill` is any signal, and so the start of a stop. */
+const STEPS = { create: 'created', start: 'started', kill: 'signalled', die: 'exited', destroy: 'removed' } as const;
+
+interface Step {
+  readonly container: string;
+  readonly step: string;
+  readonly atMs: number;
+}
+
 /** Watches all engines of a cluster for container starts and ends, so that all contenders are measured by the same clock. */
-export class EngineWatch {
+export class EngineWatch implements Disposable {
+  readonly #steps: Step[] = [];
   readonly #streams: NodeJS.ReadableStream[] = [];
   readonly #running = new Map<string, string>();
   readonly #listeners = new Set<(action: string, name: string) => void>();
 
   static async open(cluster: RealCluster): Promise<EngineWatch> {
     const watch = new EngineWatch();
-    await Promise.all(cluster.hosts.map((host) => watch.#follow(host.docker)));
+    await Promise.all(cluster.hosts.map((host) => watch.#follow(host)));
     return watch;
   }
 
@@ -38,7 +49,17 @@ export class EngineWatch {
     );
   }
 
-  close(): void {
+  /** Returns what has happened to each container since a monotonic time, in seconds after it. */
+  timeline(sinceMs: number): Record<string, Record<string, string>> {
+    const timeline: Record<string, Record<string, string>> = {};
+    for (const { container, step, atMs } of this.#steps.filter(({ atMs }) => atMs >= sinceMs)) {
+      timeline[container] ??= {};
+      timeline[container][step] ??= ((atMs - sinceMs) / 1_000).toFixed(2);
+    }
+    return timeline;
+  }
+
+  [Symbol.dispose](): void {
     for (const stream of this.#streams) (stream as NodeJS.ReadableStream & { destroy?: () => void }).destroy?.();
   }
 
@@ -62,21 +83,23 @@ export class EngineWatch {
     });
   }
 
-  async #follow(docker: RealCluster['hosts'][number]['docker']): Promise<void> {
-    const stream = await docker.getEvents({ filters: { type: ['container'], event: ['start', 'die', 'destroy'] } });
+  async #follow({ docker, name }: RealHost): Promise<void> {
+    const stream = await docker.getEvents({ filters: { type: ['container'], event: Object.keys(STEPS) } });
     this.#streams.push(stream);
     let rest = '';
     stream.on('data', (chunk: Buffer) => {
       const lines = (rest + chunk.toString()).split('\n');
       rest = lines.pop() ?? '';
-      for (const line of lines) if (line.trim() !== '') this.#take(JSON.parse(line));
+      for (const line of lines) if (line.trim() !== '') this.#take(name, JSON.parse(line));
     });
     // The stream fails when the engine stops. Pending waits then time out.
     stream.on('error', () => undefined);
   }
 
-  #take({ Action: action, id, Actor: actor }: EngineEvent): void {
+  #take(host: string, { Action: action, id, Actor: actor }: EngineEvent): void {
     const name = actor.Attributes.name ?? '';
+    this.#steps.push({ container: `${host} ${name}`, step: STEPS[action], atMs: performance.now() });
+    if (action === 'create' || action === 'kill') return;
     if (action === 'start') this.#running.set(id, name);
     else this.#running.delete(id);
     for (const listener of this.#listeners) listener(action, name);

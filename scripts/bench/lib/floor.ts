@@ -26,12 +26,9 @@ export class Floor implements Contender {
 
   async pause(): Promise<void> {}
 
-  deploy(app: string, replicas: number): Promise<void> {
-    return this.#grow(app, 0, replicas);
-  }
-
-  scale(app: string, replicas: number): Promise<void> {
-    return this.#grow(app, this.#made.get(app)?.length ?? 0, replicas);
+  async deploy(app: string, replicas: number): Promise<void> {
+    const starts = Array.from({ length: replicas }, (_, number) => this.#run(`${app}-${number}`, number));
+    this.#made.set(app, await Promise.all(starts));
   }
 
   async remove(app: string): Promise<void> {
@@ -44,12 +41,6 @@ export class Floor implements Contender {
   }
 
   async gone(): Promise<void> {}
-
-  async #grow(app: string, from: number, to: number): Promise<void> {
-    const numbers = Array.from({ length: to - from }, (_, index) => from + index);
-    const made = await Promise.all(numbers.map((number) => this.#run(`${app}-${number}`, number)));
-    this.#made.set(app, [...(this.#made.get(app) ?? []), ...made]);
-  }
 
   async #run(name: string, number: number): Promise<Container> {
     const { docker } = this.#cluster.host((number % this.#cluster.hosts.length) + 1);

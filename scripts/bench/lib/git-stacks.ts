@@ -12,20 +12,20 @@ import { RealCluster } from '../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../test/framework/real-host.ts';
 import { waitFor } from '../../../test/framework/wait.ts';
 import { waitUntilAllAlive } from './agent-process.ts';
-import { median, round, runs, spread, table, waitForIdle } from './results.ts';
+import { median, recordFigure, round, runs, spread, table, waitForIdle } from './results.ts';
 import { pageOf, timeUntil } from './time-until.ts';
 
 const SERVICES = ['web', 'api', 'admin', 'mail', 'search'];
 const Dockerfile = 'FROM 127.0.0.1:5000/bench/base:1\nCOPY page /www/\n';
-const limits = { memoryBytes: 256 * 2 ** 20, diskBytes: 2 ** 30 };
+export const buildLimits = { memoryBytes: 256 * 2 ** 20, diskBytes: 2 ** 30 };
 
-async function put<T>(host: RealHost, path: string, body?: object): Promise<T> {
+export async function put<T>(host: RealHost, path: string, body?: object): Promise<T> {
   const response = await host.api<T>('PUT', path, body && { body });
   if (response.status >= 400) throw new Error(`PUT ${path}: ${JSON.stringify(response.body)}`);
   return response.body;
 }
 
-async function pushEnded(host: RealHost, stack: string, commit: string) {
+export async function pushEnded(host: RealHost, stack: string, commit: string) {
   const poll = async () => {
     const { push } = (await host.api<GitStack>('GET', `/v1/stacks/${stack}/git`)).body;
     return push?.commit === commit && push.finishedAt ? push : undefined;
@@ -54,12 +54,12 @@ export async function measurePush() {
     ...Object.fromEntries(SERVICES.map((name) => [`${name}/Dockerfile`, Dockerfile])),
     ...Object.fromEntries(SERVICES.map((name) => [`${name}/page`, name])),
   });
-  await put(host, '/v1/stacks/five/git', { url: `${baseUrl}/five.git`, pollIntervalMs: 0, buildLimits: limits });
+  await put(host, '/v1/stacks/five/git', { url: `${baseUrl}/five.git`, pollIntervalMs: 0, buildLimits });
   const stackHook = await put<BuildWebhook>(host, '/v1/stacks/five/git/webhook', { isEnabled: true });
   await pushEnded(host, 'five', first);
   await deployed(host, 'bench/web', { spec: { stopGraceMs: 1_000 } });
   const appHook = await defineBuild(cluster, 'bench/web', {
-    git: { url: `${baseUrl}/one.git`, pollIntervalMs: 0, buildLimits: limits },
+    git: { url: `${baseUrl}/one.git`, pollIntervalMs: 0, buildLimits },
     recipe: { type: 'dockerfile' },
     repository: 'bench/web',
     deploy: { app: 'web' },
@@ -133,13 +133,20 @@ export async function measureFailedRequests(pushes = 20) {
     slow: SLOW_PAGE,
     page: '0',
   });
-  await put(host, '/v1/stacks/shop/git', { url: `${baseUrl}/shop.git`, pollIntervalMs: 0, buildLimits: limits });
+  await put(host, '/v1/stacks/shop/git', { url: `${baseUrl}/shop.git`, pollIntervalMs: 0, buildLimits });
   const hook = await put<BuildWebhook>(host, '/v1/stacks/shop/git/webhook', { isEnabled: true });
   await pushEnded(host, 'shop', first);
   const [route] = await itemsOf<{ assignedPort: number }>(host, '/v1/routes');
   const url = `http://127.0.0.1:${route?.assignedPort}/cgi-bin/slow`;
   const loads = await Promise.all(cluster.hosts.map((each) => startLoad(cluster, each, url)));
   for (const load of loads) cleanup.defer(() => load.stop());
+  // The proxy holds requests while the app has no replica, so an outage shows as a wait.
+  let [responses, answeredAtMs, longestWaitMs] = [0, performance.now(), 0];
+  using _sampler = setInterval(() => {
+    const count = loads.reduce((sum, load) => sum + load.responses.length, 0);
+    if (count > responses) [responses, answeredAtMs] = [count, performance.now()];
+    longestWaitMs = Math.max(longestWaitMs, round(performance.now() - answeredAtMs));
+  }, 20);
 
   for (let push = 1; push <= pushes; push++) {
     const commit = repository.commit({ page: `${push}` });
@@ -149,7 +156,9 @@ export async function measureFailedRequests(pushes = 20) {
   }
   const failures = loads.flatMap((load) => load.failures);
   const served = loads.flatMap((load) => load.responses).length;
-  const counts = { pushes, served, failed: failures.length };
+  const counts = { pushes, served, failed: failures.length, longestWaitMs };
+  recordFigure('pushesFailed', [failures.length]);
+  recordFigure('pushesWait', [longestWaitMs]);
   table('requests during pushes of an app with a volume', { counts });
   return { ...counts, reasons: [...new Set(failures)] };
 }
@@ -178,7 +187,7 @@ export async function measurePreview() {
   await host.api('PATCH', '/v1/stacks/voting', { body: {} });
   await put(host, '/v1/stacks/voting/secrets/git', { value: gitea.token });
   const auth = { type: 'token', secret: 'git' };
-  await put(host, '/v1/stacks/voting/git', { url: repository.url, auth, pollIntervalMs: 0, buildLimits: limits });
+  await put(host, '/v1/stacks/voting/git', { url: repository.url, auth, pollIntervalMs: 0, buildLimits });
   await put(host, '/v1/stacks/voting/forge/webhook', { origin: 'http://127.0.0.1:7420' });
   await pushEnded(host, 'voting', first);
   await host.exec('shoal', 'stack', 'preview', 'set', 'voting', '--enable');

@@ -24,7 +24,7 @@ export async function measureIdle(
     bytesPerSecond: (1_000 * (linkBytes(pid) - bytes)) / passedMs,
     ...memoryOf(pid),
   }));
-  return {
+  const summary = {
     seconds,
     cpuPercent: round(median(after.map((each) => each.cpuPercent)), 2),
     linkBytesPerSecond: round(median(after.map((each) => each.bytesPerSecond))),
@@ -33,4 +33,5 @@ export async function measureIdle(
     rssMiBMax: round(Math.max(...after.map((each) => each.rssBytes / MiB)), 1),
     cpuPercentMax: round(Math.max(...after.map((each) => each.cpuPercent)), 2),
   };
+  return { summary, cpuPercents: after.map((each) => each.cpuPercent) };
 }

@@ -68,10 +68,13 @@ async function search(cluster: RealCluster) {
   return { firstMs, totalMs: performance.now() - startMs, lines: body.split(NEEDLE).length - 1 };
 }
 
-/** Searches one file. With thousands of files, the time would be that of starting processes. */
-async function zstdgrep(file: string) {
+/** Searches one file of each host at the same time, as the agents do. With thousands of files, the time would be that of starting processes. */
+async function zstdgrep(files: readonly string[]) {
   const startMs = performance.now();
-  const { stdout } = await run('zstdgrep', ['-a', '-F', NEEDLE, file], { maxBuffer: 2 ** 26 });
+  const outputs = await Promise.all(
+    files.map((file) => run('zstdgrep', ['-a', '-F', NEEDLE, file], { maxBuffer: 2 ** 26 })),
+  );
+  const stdout = outputs.map((output) => output.stdout).join('');
   return { totalMs: performance.now() - startMs, lines: stdout.split(NEEDLE).length - 1 };
 }
 
@@ -89,17 +92,17 @@ export async function measureLogSearch(): Promise<void> {
     for (const host of cluster.hosts) {
       const directory = join(cluster.dataDirOf(host), 'log-history');
       await writeLogs(directory, container, TOTAL_BYTES / cluster.hosts.length);
-      files.push(...readdirSync(directory).map((name) => join(directory, name)));
+      const joined = join(cluster.diskOf(host), 'all.zst');
+      await run('sh', ['-c', 'cat "$@" >"$0"', joined, ...readdirSync(directory).map((name) => join(directory, name))]);
+      files.push(joined);
       await host.stop('agent');
       await host.start('agent');
     }
-    const joined = join(cluster.diskOf(cluster.host(1)), 'all.zst');
-    await run('sh', ['-c', 'cat "$@" >"$0"', joined, ...files]);
     await waitUntilAllAlive(cluster.hosts);
     await waitForIdle();
     const all = [];
     for (let count = 0; count < runs(5); count++)
-      all.push({ shoal: await search(cluster), reference: await zstdgrep(joined) });
+      all.push({ shoal: await search(cluster), reference: await zstdgrep(files) });
     const wrong = all.find(({ shoal, reference }) => shoal.lines !== reference.lines);
     if (wrong !== undefined) throw new Error(`the results differ: ${JSON.stringify(wrong)}`);
     const times = {

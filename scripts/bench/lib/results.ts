@@ -2,8 +2,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Figures, RowId } from './page/rows.ts';
 
-const folder = process.env.BENCH_RESULTS ?? resolve(import.meta.dirname, '../../../.cache/bench-results');
+export const resultsFolder = process.env.BENCH_RESULTS ?? resolve(import.meta.dirname, '../../../.cache/bench-results');
 /** Set by `scripts/bench/run --quick`, for fewer and shorter runs during development. */
 export const isQuick = process.env.BENCH_QUICK === '1';
 
@@ -52,17 +53,27 @@ const SETTINGS = [
   'BENCH_DISTINCT',
   'BENCH_PARTS',
   'BENCH_APPS',
+  'BENCH_COMPOSE',
   'SHOAL_CLUSTER_ENGINE',
 ];
+
+const figures: Figures = {};
+
+/** Adds the runs of a row of docs/benchmarks.md to the results: those of Shoal, and those of what it is compared with. */
+export function recordFigure(id: RowId, shoal: readonly number[], other?: readonly number[]): void {
+  const rounded = (values: readonly number[]) => values.map((value) => round(value, value < 100 ? 2 : 0));
+  if (shoal.length === 0 || other?.length === 0) return;
+  figures[id] = { day: new Date().toISOString().slice(0, 10), shoal: rounded(shoal), other: other && rounded(other) };
+}
 
 /** Writes `<name>.json` to the results folder, together with the machine and the command that reproduces it. */
 export function writeResults(name: string, results: object): void {
   const machine = { cpus: cpus().length, model: cpus()[0]?.model, memoryBytes: totalmem(), node: process.version };
   const settings = SETTINGS.flatMap((key) => (process.env[key] === undefined ? [] : [`${key}='${process.env[key]}'`]));
   const command = [...settings, process.env.BENCH_COMMAND ?? `node scripts/bench/${name}.ts`].join(' ');
-  const document = { command, at: new Date().toISOString(), machine, ...results };
-  mkdirSync(folder, { recursive: true });
-  const path = join(folder, `${name}.json`);
+  const document = { command, at: new Date().toISOString(), machine, ...results, figures };
+  mkdirSync(resultsFolder, { recursive: true });
+  const path = join(resultsFolder, `${name}.json`);
   writeFileSync(path, `${JSON.stringify(document, undefined, 2)}\n`);
   console.error(`\nwritten to ${path}`);
 }
@@ -107,7 +118,8 @@ const QUIET_TRIES = Number(process.env.BENCH_QUIET_TRIES ?? 60);
 
 /** Waits until the machine has been idle for one second, so that other work does not distort a measurement. Gives up after a minute. */
 export async function waitForIdle(): Promise<void> {
-  const share = idleShare();
+  // A disk that is still writing for the last turn would slow down the next one, so waiting for it does not count as idle.
+  const share = cpuShare([CPU_COLUMN.idle]);
   for (let tries = 0; tries < QUIET_TRIES; tries++) {
     await delay(1_000);
     if (share() >= QUIET_SHARE) return;

@@ -1,4 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -11,6 +12,8 @@ import { round, spread, waitForIdle } from './results.ts';
 const APART_MS = 400;
 /** Pause between a member's recovery and the next failure. */
 const SETTLE_MS = 3_000;
+/** Shoal's gossip is always encrypted. */
+const KEY = randomBytes(32).toString('base64');
 
 /** Runs `serf agent` (Debian's package, default LAN profile) on one host and follows its standard output. */
 class SerfAgent {
@@ -20,7 +23,15 @@ class SerfAgent {
 
   constructor(cluster: RealCluster, host: RealHost, join: string | undefined) {
     this.host = host;
-    const flags = ['-node', host.name, '-bind', `${host.ip}:7946`, ...(join === undefined ? [] : ['-join', join])];
+    const flags = [
+      '-node',
+      host.name,
+      '-bind',
+      `${host.ip}:7946`,
+      '-encrypt',
+      KEY,
+      ...(join === undefined ? [] : ['-join', join]),
+    ];
     this.#process = spawnInCluster(cluster, 'exec', host.name, '--', 'serf', 'agent', '-log-level', 'info', ...flags);
     this.#process.on('error', () => undefined);
     if (this.#process.stdout !== null) {
@@ -63,7 +74,8 @@ export async function measureSerf(
       await waitFor(`serf to run on ${host.name}`, () => pidOf(host));
     }
     await complete(cluster);
-    const idle = await measureIdle(cluster.hosts, options.idleSeconds, pidOf);
+    await delay(options.idleSeconds * 1_000);
+    const { summary: idle } = await measureIdle(cluster.hosts, options.idleSeconds, pidOf);
     const tagMs = await tagChanges([...agents.values()], options.changes);
     const offMs: number[] = [];
     for (let run = 0; run < options.losses; run++) {
@@ -87,18 +99,17 @@ export async function measureSerf(
   }
 }
 
-/** Measures the time from the end of a `serf tags` command until all other agents have logged the change. */
+/** Measures the time from the moment at which an agent logs a change of its own tags until all others have logged it. */
 async function tagChanges(agents: readonly SerfAgent[], changes: number): Promise<number[]> {
   const times: number[] = [];
   for (let change = 0; change < changes; change++) {
     await delay(APART_MS);
     const writer = agents[change % agents.length];
     if (writer === undefined) break;
-    const others = agents.filter((agent) => agent !== writer);
-    const seen = Promise.all(others.map((agent) => agent.logs('EventMemberUpdate', writer.host.name)));
+    const seen = Promise.all(agents.map((agent) => agent.logs('EventMemberUpdate', writer.host.name)));
     await writer.host.exec('serf', 'tags', '-set', `change=${change}`);
-    const setMs = performance.now();
-    times.push(Math.max(0, Math.max(...(await seen)) - setMs));
+    const seenAtMs = await seen;
+    times.push(Math.max(...seenAtMs) - Math.min(...seenAtMs));
   }
   return times;
 }

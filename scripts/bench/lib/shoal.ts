@@ -1,7 +1,7 @@
 import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
 import { waitFor } from '../../../test/framework/wait.ts';
-import { agentPid, cpuMs, waitUntilAllAlive } from './agent-process.ts';
+import { agentPid, waitUntilAllAlive } from './agent-process.ts';
 import { COMMAND, type Contender, IMAGE, MEMORY_BYTES } from './contender.ts';
 
 /** Drives Shoal through the API of one host. */
@@ -10,7 +10,6 @@ export class Shoal implements Contender {
   readonly canRestart = true;
   readonly #cluster: RealCluster;
   #askedAtMs = 0;
-  #cpuBeforeMs = 0;
 
   constructor(cluster: RealCluster) {
     this.#cluster = cluster;
@@ -35,16 +34,12 @@ export class Shoal implements Contender {
     await this.#begin('POST', `/v1/stacks/bench/apps/${app}/deployments`, { spec, replicas });
   }
 
-  async scale(app: string, replicas: number): Promise<void> {
-    await this.#begin('PATCH', `/v1/stacks/bench/apps/${app}/deployments/default`, { replicas });
-  }
-
   async remove(app: string): Promise<void> {
     await this.#begin('DELETE', `/v1/stacks/bench/apps/${app}`);
   }
 
-  /** Returns the time until the operation succeeded, and the total CPU time of all agents until then. */
-  async settled(app: string): Promise<{ readonly succeededMs: number; readonly agentsCpuMs: number }> {
+  /** Returns the time until the operation succeeded, in milliseconds. */
+  async settled(app: string): Promise<{ readonly succeededMs: number }> {
     const last = await waitFor(`the operation of ${app} to end`, async () => {
       const [newest] = await this.#items<Operation>(`/v1/operations?stack=bench&app=${app}`);
       return newest?.state !== 'running' && newest;
@@ -53,8 +48,7 @@ export class Shoal implements Contender {
     await waitFor(`all containers of ${app} to be ready`, async () =>
       (await this.#items<{ ready: boolean }>(`/v1/containers?stack=bench&app=${app}`)).every(({ ready }) => ready),
     );
-    const succeededMs = Date.parse(last.finishedAt ?? '') - this.#askedAtMs;
-    return { succeededMs, agentsCpuMs: this.#cpuMs() - this.#cpuBeforeMs };
+    return { succeededMs: Date.parse(last.finishedAt ?? '') - this.#askedAtMs };
   }
 
   async gone(app: string): Promise<void> {
@@ -65,7 +59,6 @@ export class Shoal implements Contender {
   }
 
   async #begin(method: string, path: string, body?: object): Promise<void> {
-    this.#cpuBeforeMs = this.#cpuMs();
     this.#askedAtMs = Date.now();
     await this.#send(method, path, body);
   }
@@ -78,10 +71,6 @@ export class Shoal implements Contender {
 
   async #items<T>(path: string): Promise<readonly T[]> {
     return (await this.#cluster.host(1).api<{ items: T[] }>('GET', path)).body.items;
-  }
-
-  #cpuMs(): number {
-    return this.#cluster.hosts.reduce((sum, host) => sum + cpuMs(agentPid(host)), 0);
   }
 
   #signal(signal: NodeJS.Signals): void {

@@ -3,33 +3,47 @@ import { waitFor } from '../../../test/framework/wait.ts';
 import { COMMAND, type Contender, IMAGE, MEMORY_BYTES } from './contender.ts';
 
 const MANAGERS = 3;
+const OVERLAY = 'bench';
 
-/** Docker Swarm with three managers. The other hosts are workers. */
+/** `overlay` is what every `docker stack deploy` has, although it is not encrypted like Shoal's network. `none` connects no hosts. */
+export type SwarmNetwork = 'overlay' | 'none';
+
+export const swarmNameOf = (network: SwarmNetwork): string => (network === 'overlay' ? 'swarm' : 'swarm-plain');
+
+/** Returns the field of a task template that attaches it to the network. */
+export const networksOf = (network: SwarmNetwork) => (network === 'overlay' ? { Networks: [{ Target: OVERLAY }] } : {});
+
+/** Makes the hosts a swarm with up to three managers and an overlay network, unless they are one already. */
+export async function createSwarm({ hosts: [first, ...others] }: RealCluster): Promise<void> {
+  if (first === undefined || (await first.docker.info()).Swarm.LocalNodeState === 'active') return;
+  await first.docker.swarmInit({ ListenAddr: `${first.ip}:2377`, AdvertiseAddr: first.ip });
+  const { JoinTokens } = await first.docker.swarmInspect();
+  for (const [index, host] of others.entries())
+    await host.docker.swarmJoin({
+      ListenAddr: `${host.ip}:2377`,
+      AdvertiseAddr: host.ip,
+      RemoteAddrs: [`${first.ip}:2377`],
+      JoinToken: index + 1 < MANAGERS ? JoinTokens.Manager : JoinTokens.Worker,
+    });
+  await first.docker.createNetwork({ Name: OVERLAY, Driver: 'overlay' });
+}
+
+/** Drives Docker Swarm through the API of one manager. */
 export class Swarm implements Contender {
-  readonly name = 'swarm';
+  readonly name: string;
   readonly canRestart = true;
   readonly #cluster: RealCluster;
+  readonly #network: SwarmNetwork;
   readonly #ids = new Map<string, string>();
 
-  constructor(cluster: RealCluster) {
+  constructor(cluster: RealCluster, network: SwarmNetwork) {
+    this.name = swarmNameOf(network);
     this.#cluster = cluster;
+    this.#network = network;
   }
 
-  async prepare(): Promise<void> {
-    const [first, ...others] = this.#cluster.hosts;
-    if (first === undefined) return;
-    await first.docker.swarmInit({ ListenAddr: `${first.ip}:2377`, AdvertiseAddr: first.ip });
-    const { JoinTokens } = await first.docker.swarmInspect();
-    for (const [index, host] of others.entries()) {
-      const JoinToken = index + 1 < MANAGERS ? JoinTokens.Manager : JoinTokens.Worker;
-      const ListenAddr = `${host.ip}:2377`;
-      await host.docker.swarmJoin({
-        ListenAddr,
-        AdvertiseAddr: host.ip,
-        RemoteAddrs: [`${first.ip}:2377`],
-        JoinToken,
-      });
-    }
+  prepare(): Promise<void> {
+    return createSwarm(this.#cluster);
   }
 
   /** Swarm is part of the engine and uses almost no resources without services, so it is never paused. */
@@ -41,16 +55,14 @@ export class Swarm implements Contender {
     const ContainerSpec = { Image: IMAGE, Command: COMMAND, Init: true };
     const made = await this.#docker.createService({
       Name: app,
-      TaskTemplate: { ContainerSpec, Resources: { Limits: { MemoryBytes: MEMORY_BYTES } } },
+      TaskTemplate: {
+        ContainerSpec,
+        Resources: { Limits: { MemoryBytes: MEMORY_BYTES } },
+        ...networksOf(this.#network),
+      },
       Mode: { Replicated: { Replicas: replicas } },
     });
     this.#ids.set(app, made.id);
-  }
-
-  async scale(app: string, replicas: number): Promise<void> {
-    const service = this.#docker.getService(this.#ids.get(app) ?? '');
-    const { Version, Spec } = await service.inspect();
-    await service.update({ ...Spec, version: Version.Index, Mode: { Replicated: { Replicas: replicas } } });
   }
 
   async remove(app: string): Promise<void> {

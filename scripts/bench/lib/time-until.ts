@@ -13,9 +13,9 @@ export async function timeUntil(startMs: number, condition: () => Promise<unknow
   return performance.now() - startMs;
 }
 
-/** Requests a page through a host's ingress. Returns undefined unless the status is 200. */
-export async function pageOf(host: RealHost, name: string, path: string): Promise<string | undefined> {
-  const request = get({ socketPath: await host.tunnel(80), path, headers: { host: name } });
+/** Requests a page from a port of a host, which by default is that of its ingress. Returns undefined unless the status is 200. */
+export async function pageOf(host: RealHost, name: string, path: string, port = 80): Promise<string | undefined> {
+  const request = get({ socketPath: await host.tunnel(port), path, headers: { host: name } });
   return once(request, 'response')
     .then(async ([response]) => {
       const page = await text(response);

@@ -17,7 +17,7 @@ const PERIODS = 50;
  */
 export async function measureVisibility(cluster: RealCluster, changes: number) {
   const observers = await Observer.all(cluster.hosts);
-  const watch = await EngineWatch.open(cluster);
+  using watch = await EngineWatch.open(cluster);
   try {
     await waitForIdle();
     const periods = await Promise.all(observers.map((observer) => observer.period('/v1/hosts', PERIODS)));
@@ -25,7 +25,6 @@ export async function measureVisibility(cluster: RealCluster, changes: number) {
     const catalogMs = await catalogChanges(cluster, observers, changes);
     return { pollEveryMs: spread(periods.flat(), 1), engineMs: spread(engineMs), catalogMs: spread(catalogMs) };
   } finally {
-    watch.close();
     for (const observer of observers) observer.close();
   }
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Backup } from '../../../../protocol/schemas/data/backups/backup.ts';
 import { deployed, itemsOf } from '../../../../test/framework/deploys.ts';
 import type { RealHost } from '../../../../test/framework/real-host.ts';
-import { isQuick, round } from '../results.ts';
+import { isQuick, recordFigure, round } from '../results.ts';
 import { compared, measure, measureBackup, plainRepository } from './measure.ts';
 
 const FILES = isQuick ? 4_000 : 200_000;
@@ -45,6 +45,11 @@ export async function measureFiles(host: RealHost) {
   const restore = await measure(host, 'shoal', 'restore', 'files', '--no-undo', '--yes', '--confirm', 'files');
   for (const { id } of await itemsOf<Backup>(host, '/v1/backups?stack=files'))
     await host.exec('shoal', 'backup', 'rm', id, '--yes');
+  recordFigure('filesFirst', [first.ms], [first.plainMs]);
+  recordFigure('filesSecond', [second.ms], [second.plainMs]);
+  recordFigure('filesPause', [first.pauseMs, second.pauseMs]);
+  recordFigure('filesRestore', [restore.ms], [plainRestore.ms]);
+  recordFigure('filesMemory', [Math.max(first.peakMib, second.peakMib, restore.peakMib)]);
   return {
     'first backup': first,
     'second backup': { ...second, percentOfFirst: round((100 * second.addedMb) / first.addedMb, 2) },

@@ -1,10 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { BackupServers, minioProgram } from '../../../../test/framework/backup-servers.ts';
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import { RealHost } from '../../../../test/framework/real-host.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
-import { round } from '../results.ts';
+import { recordFigure, round } from '../results.ts';
 import { measure } from './measure.ts';
 import { inServer, SCALE } from './postgres.ts';
 
@@ -36,14 +37,19 @@ export async function measureFreshHost(cluster: RealCluster) {
   await fresh.exec('shoal', 'agent', 'restore', 'from', address, ...identity, ...access);
   await writeFile(join(cluster.diskOf(fresh), 'member'), '');
   for (const unit of ['wireguard', 'network', 'ingress', 'agent'] as const) await fresh.start(unit);
-  const rows = await waitFor(
-    'the database',
-    () => inServer(fresh, 'psql -Atc "SELECT count(*) FROM pgbench_accounts"'),
-    RESTORE_MS,
-  );
+  // Each query starts the CLI, so they begin only when there is a server, and are a second apart.
+  const isServing = async () => {
+    await delay(1_000);
+    const containers = await fresh.docker.listContainers({ filters: { label: ['shoal.app=db'] } });
+    return containers.length > 0 && (await inServer(fresh, 'psql -Atc "SELECT 1"'));
+  };
+  await waitFor('the database', isServing, RESTORE_MS);
+  const ms = round(performance.now() - startMs);
+  recordFigure('freshHost', [ms]);
+  const rows = await inServer(fresh, 'psql -Atc "SELECT count(*) FROM pgbench_accounts"');
   if (Number(rows) !== SCALE * 100_000) throw new Error(`the restored database has ${rows} rows`);
   return {
     'backup to the bucket': backup,
-    'restore, until all rows are counted': { ms: round(performance.now() - startMs) },
+    'restore, until the server responds': { ms },
   };
 }

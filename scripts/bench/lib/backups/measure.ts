@@ -30,9 +30,10 @@ export async function measure(host: RealHost, ...command: string[]) {
   using _sampler = setInterval(() => {
     peakBytes = Math.max(peakBytes, rssBytesOf(pid) + resticBytes());
   }, SAMPLE_MS);
+  const startedAtMs = Date.now();
   const startMs = performance.now();
   await host.exec(...command);
-  return { ms: round(performance.now() - startMs), peakMib: round(peakBytes / 1024 ** 2) };
+  return { startedAtMs, ms: round(performance.now() - startMs), peakMib: round(peakBytes / 1024 ** 2) };
 }
 
 /** Takes a backup of a stack in the mesh. */

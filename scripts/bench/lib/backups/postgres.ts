@@ -1,8 +1,9 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { itemsOf } from '../../../../test/framework/deploys.ts';
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../../test/framework/real-host.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
-import { isQuick, round } from '../results.ts';
+import { isQuick, recordFigure, round } from '../results.ts';
 import { compared, measure, measureBackup, plainRepository } from './measure.ts';
 
 /** One unit of pgbench's scale is about 15 MB, and 100,000 rows. */
@@ -15,8 +16,8 @@ const SESSION = 'cd /tmp; export PATH=$PATH:/usr/lib/postgresql/15/bin PGUSER=$P
 export const inServer = (host: RealHost, script: string) =>
   host.exec('shoal', 'exec', 'big/db', '--', 'sh', '-c', `${SESSION}; ${script}`);
 
-/** Returns the longest transaction while `work` runs. That includes how long it has waited for its turn. */
-async function underLoad<T>(host: RealHost, work: () => Promise<T>) {
+/** Returns the longest transaction in the time that `work` has measured. That includes how long it has waited for its turn. */
+async function underLoad<T extends { startedAtMs: number }>(host: RealHost, work: () => Promise<T>) {
   await inServer(
     host,
     `rm -f pgbench_log.*; setsid pgbench -n -c 4 -R ${WRITES_PER_S} -T 86400 -l >/dev/null 2>&1 & echo $! >pid`,
@@ -27,9 +28,12 @@ async function underLoad<T>(host: RealHost, work: () => Promise<T>) {
     host,
     'kill -ALRM $(cat pid); while grep -qs "^State:.[RSD]" /proc/$(cat pid)/status; do sleep 0.1; done',
   );
+  // A line has the client, the transaction's number, its duration in microseconds, the script, and its end in seconds since the epoch.
   const latenciesUs = (await inServer(host, 'cat pgbench_log.*'))
     .split('\n')
-    .map((line) => Number(line.split(' ')[2] ?? 0));
+    .map((line) => line.split(' ').map(Number))
+    .flatMap(([, , latencyUs = 0, , endS = 0]) => (endS * 1_000 >= result.startedAtMs ? latencyUs : []));
+  if (latenciesUs.length === 0) throw new Error('pgbench has made no transaction during the backup');
   return { ...result, longestTransactionMs: round(latenciesUs.reduce((a, b) => Math.max(a, b)) / 1_000) };
 }
 
@@ -61,21 +65,35 @@ export async function measurePostgres(cluster: RealCluster) {
     Names.some((name) => name.includes('big')),
   );
   await using plain = await plainRepository(host);
-  const base = `docker exec ${server?.Id} sh -c '${SESSION}; pg_basebackup -D - -Ft -X none -c fast'`;
-  // As for a user who has just loaded data, the log of that load is still being archived.
+  // `docker exec` would pass all data through the engine. `-X fetch` adds the log without which the backup cannot start.
+  const { State, Config } = await host.docker.getContainer(server?.Id ?? '').inspect();
+  const session = Config.Env.filter((entry) => /^POSTGRES_(USER|DB)=/.test(entry)).join(' ');
+  const base = `env ${session} nsenter -t ${State.Pid} -m -n sh -c '${SESSION}; pg_basebackup -D - -Ft -X fetch -c fast'`;
+  const backUpPlain = () =>
+    underLoad(host, () => measure(host, 'bash', '-o', 'pipefail', '-c', `${base} | ${plain.restic} backup --stdin`));
+  // The log of the load is archived first, or only the system that goes first would compete with that.
+  const isArchived = async () =>
+    (
+      await inServer(host, 'psql -Atc "SELECT max(pg_current_wal_lsn() - restart_lsn) < 1e8 FROM pg_replication_slots"')
+    ).trim() === 't';
+  await waitFor('the archive', () => delay(5_000).then(isArchived), IDLE_MS);
   const first = await underLoad(host, () => measureBackup(host, 'big'));
-  const plainBackup = await underLoad(host, () =>
-    measure(host, 'bash', '-o', 'pipefail', '-c', `${base} | ${plain.restic} backup --stdin`),
-  );
+  const plainFirst = await backUpPlain();
   const second = await underLoad(host, () => measureBackup(host, 'big'));
+  const plainSecond = await backUpPlain();
   const unpack = `mkdir ${plain.out}; ${plain.restic} dump latest /stdin | tar -x -C ${plain.out} && sync -f ${plain.out}`;
   const plainRestore = await measure(host, 'sh', '-c', unpack);
   await host.exec('rm', '-r', plain.out);
   const restore = await measure(host, 'shoal', 'restore', 'big', '--no-undo', '--yes', '--confirm', 'big');
+  recordFigure('postgresFirst', [first.ms], [plainFirst.ms]);
+  recordFigure('postgresSecond', [second.ms], [plainSecond.ms]);
+  const longestMs = (...backups: { longestTransactionMs: number }[]) =>
+    backups.map((each) => each.longestTransactionMs);
+  recordFigure('postgresLatency', longestMs(first, second), longestMs(plainFirst, plainSecond));
+  recordFigure('postgresRestore', [restore.ms], [plainRestore.ms]);
   return {
-    'pg_basebackup into restic': plainBackup,
-    'first backup': first,
-    'second backup': compared(second, plainBackup),
+    'first backup': compared(first, plainFirst),
+    'second backup': compared(second, plainSecond),
     restore: compared(restore, plainRestore),
   };
 }

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -10,13 +10,13 @@ import { defaultRouteOptions } from '../../../../protocol/schemas/traffic/route.
 import { waitFor } from '../../../../test/framework/wait.ts';
 import { Namespace } from '../../../../test/system/traffic/proxy/namespace.ts';
 import { cpuMs, processTree } from '../agent-process.ts';
-import { isQuick, median, round, runs, table, waitForIdle } from '../results.ts';
+import { isQuick, median, recordFigure, round, runs, table, waitForIdle } from '../results.ts';
 import { startWrk, type WrkTotals } from './wrk.ts';
 
 // Three proxies take turns in one network namespace, each with one worker on the last core. wrk and the backend, an nginx that
 // returns a short text on three addresses, share the first core. All use HTTP/1.1 with keep-alive and set the X-Forwarded headers.
-// Shoal has 100 routes with the default options. All three write an access log, and this process empties Shoal's queue as the agent
-// would. If the first core is the limit, as it is for handshakes, `cpuMicrosPerRequest` is the better comparison.
+// Shoal has 100 routes with the default options. All three write an access log: nginx buffers it as Shoal does, and this
+// process stores Shoal's queue as the agent would. If the first core is the limit, as it is for handshakes, `cpuMicrosPerRequest` is the better comparison.
 
 const SECONDS = isQuick ? 1 : 3;
 const ROUTES = 100;
@@ -43,7 +43,7 @@ const NGINX_CONF = `
     ssl_protocols TLSv1.2 TLSv1.3;
     ssl_certificate cert.pem;
     ssl_certificate_key key.pem;
-    access_log nginx.log;
+    access_log nginx.log combined buffer=32k flush=250ms;
     proxy_http_version 1.1;
     proxy_set_header Connection "";
     proxy_set_header Host $host;
@@ -165,6 +165,8 @@ function summarize(samples: readonly { label: string; rate: number; cpuMicros: n
   });
   const ratios = { http: against('http'), https: against('https'), handshakes: against('handshakes') };
   const policiesOverPlain = ratio('policies shoal', 'http shoal');
+  const ratesOf = (label: string) => samples.filter((sample) => sample.label === label).map(({ rate }) => rate);
+  for (const load of ['http', 'https'] as const) recordFigure(load, ratesOf(`${load} shoal`), ratesOf(`${load} nginx`));
   table('ingress', medians);
   table('ingress, relative', { ...ratios, policies: { overPlain: policiesOverPlain } });
   return { ...ratios, policiesOverPlain, medians, samples };
@@ -186,10 +188,14 @@ export async function measureIngress() {
     caddy: start(...onProxyCore, 'caddy', 'run', '--config', join(folder, 'Caddyfile')),
   };
   const [proxy, { signal }] = [new NginxProxy(directory), new AbortController()];
-  const emptyLog = async () => {
-    while ((await proxy.takeAccessLog(signal)).hasMore);
+  let droppedLines = 0;
+  const storeLog = async (): Promise<void> => {
+    const { batches, dropped, hasMore } = await proxy.takeAccessLog(signal);
+    for (const { lines } of batches) appendFileSync(join(folder, 'shoal.log'), lines);
+    for (const { count } of dropped) droppedLines += count;
+    if (hasMore) await storeLog();
   };
-  const logReader = setInterval(() => emptyLog().catch(() => {}), 1_000);
+  const logReader = setInterval(() => storeLog().catch(() => {}), 1_000);
   try {
     const routes = Array.from({ length: ROUTES }, (_, index) => routeOf(index));
     await waitFor('the ingress', () => proxy.apply({ servesNames: true, routes, certificates }, signal));
@@ -206,7 +212,8 @@ export async function measureIngress() {
     const samples = [];
     for (let run = 0; run < runs(3); run++)
       for (const { label, load, child } of turns) samples.push({ label, ...(await measure(load, child, SECONDS)) });
-    return summarize(samples);
+    if (droppedLines > 0) console.error(`warning: Shoal has dropped ${droppedLines} lines of its access log`);
+    return { ...summarize(samples), droppedLines };
   } finally {
     clearInterval(logReader);
     await Promise.all([backend, ...Object.values(proxies)].map((child) => child.kill() && once(child, 'exit')));

@@ -2,13 +2,14 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import { memoryOf, processTree, unitPid } from '../agent-process.ts';
-import { isQuick, median, round, table } from '../results.ts';
+import { isQuick, median, recordFigure, round, table } from '../results.ts';
 import { type Apps, waitForStatus } from './apps.ts';
 
 // The memory of the agent and the three services on idle hosts, in a mesh with 10 replicas and a route. The test hosts share one
 // copy of each program, which lowers their PSS. `pssAloneMib` is what a host on a machine of its own would show.
 
-const IDLE_MS = isQuick ? 2_000 : 20_000;
+/** After a deploy, the processes collect their garbage once. */
+const IDLE_MS = isQuick ? 2_000 : 40_000;
 const UNITS = ['agent', 'network', 'wireguard', 'ingress'];
 
 /** Adds up the private and shared memory of the processes, and the resident pages of each file that they map, counted once. */
@@ -34,8 +35,10 @@ export async function measureMemory(cluster: RealCluster, apps: Apps) {
   await apps.route('idle');
   await waitForStatus(cluster, 'idle', 200);
   await delay(IDLE_MS);
+  const pidsOf = (units: readonly string[]) =>
+    cluster.hosts.map((host) => units.flatMap((unit) => processTree(unitPid(host, unit))));
   const measure = (units: readonly string[]) => {
-    const hosts = cluster.hosts.map((host) => units.flatMap((unit) => processTree(unitPid(host, unit))));
+    const hosts = pidsOf(units);
     const medianMib = (bytesOf: (pids: number[]) => number) => round(median(hosts.map(bytesOf)) / 2 ** 20, 1);
     return {
       pssMib: medianMib((pids) => pids.reduce((sum, pid) => sum + memoryOf(pid).pssBytes, 0)),
@@ -43,6 +46,10 @@ export async function measureMemory(cluster: RealCluster, apps: Apps) {
     };
   };
   const rows = { ...Object.fromEntries(UNITS.map((unit) => [unit, measure([unit])])), all: measure(UNITS) };
+  recordFigure(
+    'hostMemory',
+    pidsOf(UNITS).map((pids) => pssAloneBytes(pids) / 2 ** 20),
+  );
   table('memory, median of hosts', rows);
   await apps.remove('idle');
   return rows;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import { agentPid } from '../agent-process.ts';
-import { isQuick, round, table } from '../results.ts';
+import { isQuick, recordFigure, round, table } from '../results.ts';
 import { type Apps, responseOf, waitForStatus } from './apps.ts';
 import { startWrk } from './wrk.ts';
 
@@ -33,6 +33,7 @@ export async function measureRollout(cluster: RealCluster, apps: Apps) {
     drain: await underLoad(() => apps.drain(cluster.host(cluster.hosts.length))),
   };
   table(`POST requests, ${REPLICAS} replicas`, rows);
+  recordFigure('routesFailed', [rows.update.failed + rows.drain.failed]);
   return { ...rows, visits };
 }
 

@@ -7,8 +7,8 @@ export interface Orchestrator {
   pause(): Promise<void>;
   /** Deploys replicas that each serve HTTP on their own host port. Resolves when all are ready. */
   deploy(app: string, replicas: number): Promise<void>;
-  /** Rolls out another image, with the default settings or in a single batch. Resolves when the system reports completion. */
-  upgrade(app: string, image: string, isAtOnce: boolean): Promise<void>;
+  /** Rolls out another image, with the default settings or with this many replicas at a time. Resolves when the system reports completion. */
+  upgrade(app: string, image: string, batch?: number): Promise<void>;
   /** Starts draining a host, without waiting for the drain to finish. */
   drain(host: string): Promise<void>;
   undrain(host: string): Promise<void>;

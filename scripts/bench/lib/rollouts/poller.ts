@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 
 /**
  * An HTTP client that runs in one host's network namespace. Each line on standard input is a JSON map from app name to `host:port`
- * endpoints. It sends each app 20 requests per second, and retries a failed request once on another endpoint. When standard input
+ * endpoints. It sends each app 20 requests per second, and retries a failed request once, on another host if it can. When standard input
  * closes, it prints the request counts by app.
  */
 const EVERY_MS = 50;
@@ -34,10 +34,10 @@ function isOk(endpoint: string): Promise<boolean> {
 async function ask(app: string, endpoints: readonly string[]): Promise<void> {
   const tally = tallies[app] ?? { requests: 0, failed: 0 };
   tallies[app] = tally;
-  const [first, second] = [endpoints[turn % endpoints.length], endpoints[(turn + 1) % endpoints.length]];
+  const [first, ...others] = endpoints.map((_, index) => endpoints[(turn + index) % endpoints.length]);
+  const second = others.find((other) => other?.split(':')[0] !== first?.split(':')[0]) ?? others[0];
   tally.requests += 1;
-  const isGood =
-    (first !== undefined && (await isOk(first))) || (second !== undefined && second !== first && (await isOk(second)));
+  const isGood = (first !== undefined && (await isOk(first))) || (second !== undefined && (await isOk(second)));
   if (!isGood) tally.failed += 1;
 }
 

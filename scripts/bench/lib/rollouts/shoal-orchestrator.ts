@@ -37,8 +37,8 @@ export class ShoalOrchestrator implements Orchestrator {
     await this.#operate(app, 'POST', '/deployments', { spec, replicas });
   }
 
-  async upgrade(app: string, image: string, isAtOnce: boolean): Promise<void> {
-    const rollout = isAtOnce ? { rollout: { batch: 1_000 } } : {};
+  async upgrade(app: string, image: string, batch?: number): Promise<void> {
+    const rollout = batch === undefined ? {} : { rollout: { batch } };
     await this.#operate(app, 'POST', '/deployments', { image, ...rollout });
   }
 

@@ -1,6 +1,6 @@
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
-import { Swarm } from '../swarm.ts';
+import { createSwarm, networksOf, type SwarmNetwork, swarmNameOf } from '../swarm.ts';
 import { IMAGES, MEMORY_BYTES, type Orchestrator, PORT } from './orchestrator.ts';
 
 const DEADLINE_MS = 180_000;
@@ -19,15 +19,18 @@ interface SwarmNode {
 
 /** Docker Swarm with its defaults: three managers, ports published on the host of each task. */
 export class SwarmOrchestrator implements Orchestrator {
-  readonly name = 'swarm';
+  readonly name: string;
   readonly #cluster: RealCluster;
+  readonly #network: SwarmNetwork;
   readonly #ids = new Map<string, string>();
 
-  constructor(cluster: RealCluster) {
+  constructor(cluster: RealCluster, network: SwarmNetwork) {
+    this.name = swarmNameOf(network);
     this.#cluster = cluster;
+    this.#network = network;
   }
 
-  prepare = (): Promise<void> => new Swarm(this.#cluster).prepare();
+  prepare = (): Promise<void> => createSwarm(this.#cluster);
 
   async resume(): Promise<void> {}
 
@@ -39,6 +42,7 @@ export class SwarmOrchestrator implements Orchestrator {
       TaskTemplate: {
         ContainerSpec: { Image: IMAGES[0] },
         Resources: { Limits: { MemoryBytes: MEMORY_BYTES } },
+        ...networksOf(this.#network),
       },
       EndpointSpec: { Ports: [{ Protocol: 'tcp', TargetPort: PORT, PublishMode: 'host' }] },
       Mode: { Replicated: { Replicas: replicas } },
@@ -47,17 +51,17 @@ export class SwarmOrchestrator implements Orchestrator {
     await this.waitForReplicas(app, replicas);
   }
 
-  async upgrade(app: string, image: string, isAtOnce: boolean): Promise<void> {
+  async upgrade(app: string, image: string, batch?: number): Promise<void> {
     const service = this.#docker.getService(this.#ids.get(app) ?? '');
-    const { Version, Spec } = await service.inspect();
+    const { Version, Spec, UpdateStatus } = await service.inspect();
     const template = { ...Spec.TaskTemplate, ContainerSpec: { ...Spec.TaskTemplate.ContainerSpec, Image: image } };
-    const update = isAtOnce ? { UpdateConfig: { Parallelism: 0 } } : {};
+    const update = batch === undefined ? {} : { UpdateConfig: { Parallelism: batch } };
     await service.update({ ...Spec, ...update, version: Version.Index, TaskTemplate: template });
     await waitFor(
       `the update of ${app} to be completed`,
       async () => {
         const { UpdateStatus: status } = await service.inspect();
-        return status?.State === 'completed';
+        return status?.State === 'completed' && status.StartedAt !== UpdateStatus?.StartedAt;
       },
       DEADLINE_MS,
     );

@@ -3,8 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../../test/framework/real-host.ts';
-import { waitFor } from '../../../../test/framework/wait.ts';
-import { agentPid, contentsOf, cpuMs, rssBytesOf, startedAtMs } from '../agent-process.ts';
+import { agentPid, contentsOf, cpuMs, measureStart, rssBytesOf } from '../agent-process.ts';
 import { lagOf } from '../event-loop.ts';
 import { round } from '../results.ts';
 import { Shoal } from '../shoal.ts';
@@ -39,10 +38,9 @@ export async function measureLargeCatalog() {
 }
 
 async function startAndMeasure(host: RealHost) {
-  await host.start('agent');
-  await waitFor('the agent to be ready', async () => (await host.api('GET', '/readyz')).status === 200, 120_000);
+  const { readyzMs } = await measureStart(host);
   const pid = agentPid(host);
-  const start = { readyMs: round(Date.now() - startedAtMs(pid)), readyCpuMs: cpuMs(pid) };
+  const start = { readyMs: round(readyzMs), readyCpuMs: cpuMs(pid) };
   await delay(SETTLE_MS);
   const settledCpuMs = cpuMs(pid);
   await delay(IDLE_MS);

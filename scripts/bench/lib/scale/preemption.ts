@@ -12,7 +12,7 @@ const STOP_MS = 2_000;
 export async function measurePreemption() {
   const cluster = await RealCluster.up({ purpose: 'b', hosts: HOSTS, memory: '2g' });
   try {
-    const watch = await EngineWatch.open(cluster);
+    using watch = await EngineWatch.open(cluster);
     const host = cluster.host(1);
     const { body } = await host.api<{ items: { capacity: { allocatableBytes: number } }[] }>('GET', '/v1/hosts');
     const memoryBytes = Math.floor((body.items[0]?.capacity.allocatableBytes ?? 0) / REPLICAS_PER_HOST);
@@ -33,7 +33,6 @@ export async function measurePreemption() {
       beyondStopMs.push(startedMs - startMs - STOP_MS);
       await deleteApp(host, `bench/core${run}`);
     }
-    watch.close();
     return { hosts: HOSTS, stopMs: STOP_MS, beyondStopMs: spread(beyondStopMs) };
   } finally {
     await cluster.down();
