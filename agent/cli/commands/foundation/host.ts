@@ -10,6 +10,7 @@ import { repetitionCheck } from '../../flags/repeated-flags.ts';
 import type { Limit } from '../../parse/values.ts';
 import { limitOrNull, parsePair, parsePrice } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
+import { byName } from '../../view/by-name.ts';
 import { count, formatAge, formatBytes, formatCpu } from '../../view/format.ts';
 import { inventoryLines } from '../../view/host-inventory.ts';
 import { fetchProblems, problemLines } from '../../view/problems.ts';
@@ -120,7 +121,7 @@ async function listHosts(session: Session): Promise<void> {
       { title: 'AGENT', cell: (host) => host.agentVersion + (isBehind(host, hosts) ? ' (behind)' : '') },
       ...(hosts.some(({ isBehindNat }) => isBehindNat) ? [{ title: 'NETWORK', cell: networkOf }] : []),
     ],
-    [...hosts].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+    hosts.toSorted(byName),
     (host) => host.id,
     'no hosts',
   );

@@ -15,6 +15,7 @@ import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confir
 import { shortImage } from '../../parse/image.ts';
 import { parseApp } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
+import { byName } from '../../view/by-name.ts';
 import { formatAge, formatCpu, formatMemory, printable } from '../../view/format.ts';
 import { formatAttachments } from '../../view/format-attachments.ts';
 import { hostStatusText } from '../../view/host-status.ts';
@@ -132,7 +133,7 @@ export function containerTable(session: Session, containers: readonly Container[
     { title: 'IMAGE', cell: (container) => shortImage(container.image) },
     { title: 'NOTE', cell: noteOf },
   ];
-  const sorted = [...containers].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  const sorted = containers.toSorted(byName);
   session.table(columns, sorted, (container) => container.id, empty);
 }
 
