@@ -1,10 +1,12 @@
 import { readFile } from 'node:fs/promises';
+import createCompilers from '@fastify/ajv-compiler';
 import { expect, it } from 'vitest';
 import { openApi } from '../../../framework/api-fixture.ts';
 
 interface Parameter {
   readonly name: string;
   readonly in: string;
+  readonly schema: object;
 }
 interface Method {
   readonly operationId: string;
@@ -42,6 +44,20 @@ it('is OpenAPI 3.1 with named schemas, and every reference resolves', async () =
 });
 
 /** Each route needs a unique operation id, its path parameters and an error response. */
+// The agent compiles these schemas without checking them.
+it('has only valid JSON schemas', async () => {
+  const { paths, components } = await served();
+  const isValid = createCompilers()({}, { customOptions: { coerceTypes: false, useDefaults: false } })({
+    schema: { $ref: 'http://json-schema.org/draft-07/schema' },
+  });
+  const inputs = Object.values(paths)
+    .flatMap((methods) => Object.values(methods))
+    .flatMap(({ parameters = [], requestBody }) => [...parameters, ...Object.values(requestBody?.content ?? {})]);
+  const schemas = [...Object.values(components.schemas), ...inputs.map(({ schema }) => schema)];
+  expect(isValid({ type: 'string', maxLength: 'ten' })).toBe(false);
+  expect(schemas.filter((schema) => !isValid(schema))).toEqual([]);
+});
+
 it('every operation has a unique id, its path parameters and an error response', async () => {
   const { paths } = await served();
   const methods = Object.entries(paths).flatMap(([path, byMethod]) =>
