@@ -18,7 +18,7 @@ export function changedLines(before: string, after: string): readonly ChangedLin
   }
   const commonFrom = countCommon(a, b);
   const changed: ChangedLine[] = [];
-  for (let [i, j] = [0, 0]; i < a.length || j < b.length; ) {
+  for (let [i, j] = [0, 0]; i < a.length || j < b.length;) {
     const [removed, added] = [a[i], b[j]];
     if (removed === added) {
       i += 1;

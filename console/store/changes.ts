@@ -6,15 +6,7 @@ import { token } from './session.ts';
 import { whileActive } from './while-active.ts';
 
 export type Topic =
-  | 'hosts'
-  | 'containers'
-  | 'apps'
-  | 'operations'
-  | 'events'
-  | 'members'
-  | 'images'
-  | 'builds'
-  | 'volumes';
+  'hosts' | 'containers' | 'apps' | 'operations' | 'events' | 'members' | 'images' | 'builds' | 'volumes';
 
 type Changes = ApiEvent<'watchChanges'>['data'];
 

@@ -6,8 +6,7 @@ import type { RouteRequest } from '../schemas/traffic/route.ts';
 export type RouteAddress = Pick<RouteRequest, 'protocol' | 'host' | 'path' | 'port' | 'targetPort'>;
 
 export type ParsedRoute =
-  | { readonly ok: true; readonly route: RouteAddress }
-  | { readonly ok: false; readonly message: Message };
+  { readonly ok: true; readonly route: RouteAddress } | { readonly ok: false; readonly message: Message };
 
 const PORTS = /^(?:(?<protocol>tcp|udp)\/)?(?:(?<port>\d+):)?(?<target>\d+)$/;
 const TLS = /^(?<protocol>tls)\/(?<host>[^\s/:]+):(?<target>\d+)$/;

@@ -28,6 +28,7 @@ nginx nginx
 
 cluster_programs() {
   echo "$CLUSTER_PROGRAMS"
+  echo "/usr/lib/$(uname -m)-linux-gnu/libatomic.so.1 libatomic1" # for the pinned Node.js
   # On a kernel with AppArmor, Docker needs the parser to start containers, but its package only recommends it.
   [[ $(cat /sys/module/apparmor/parameters/enabled 2>/dev/null) != Y ]] || echo apparmor_parser apparmor
 }

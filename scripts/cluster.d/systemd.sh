@@ -4,7 +4,7 @@
 # Hosts have no route out, so the packages that install.sh needs are installed beforehand.
 readonly SYSTEMD_PACKAGES='systemd systemd-sysv dbus procps sudo ca-certificates curl openssl docker.io iproute2 iputils-ping
   iptables nftables conntrack wireguard-tools wireguard-go nginx libnginx-mod-http-lua libnginx-mod-stream lua-cjson
-  rsync restic bind9-dnsutils socat git openssh-client'
+  rsync restic bind9-dnsutils socat git openssh-client libatomic1'
 
 # These units would change the kernel that hosts share with this machine, or need a console.
 readonly SYSTEMD_MASKED='systemd-sysctl.service systemd-binfmt.service proc-sys-fs-binfmt_misc.automount

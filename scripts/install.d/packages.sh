@@ -62,6 +62,7 @@ find_missing() {
   need git git git-core
   need ssh openssh-client openssh-clients
   [ "$MANAGER" != apt ] || [ -e /etc/ssl/certs/ca-certificates.crt ] || add_missing ca-certificates
+  find_missing_library
   find_missing_engine
   has_network || return 0
   need nft nftables
@@ -77,6 +78,12 @@ find_missing() {
     need wireguard-go wireguard-go
   fi
   find_missing_nginx
+}
+
+# Node.js needs this library, which a minimal system lacks.
+find_missing_library() {
+  if ! has ldconfig || ldconfig -p | grep -q 'libatomic\.so\.1 '; then return 0; fi
+  if [ "$MANAGER" = apt ]; then add_missing libatomic1; else add_missing libatomic; fi
 }
 
 # A module can exist and refuse to load, as RHEL's does in FIPS mode.

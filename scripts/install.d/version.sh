@@ -69,7 +69,7 @@ install_version() {
 place_version() {
   chmod -R go=rX "$staged"
   "$staged/node/bin/node" --version >/dev/null ||
-    die "this release's Node.js does not run on this machine" "it needs glibc 2.28 or later, libstdc++, and $PREFIX mounted without noexec"
+    die "this release's Node.js does not run on this machine" "it needs glibc 2.28 or later, libstdc++, libatomic, and $PREFIX mounted without noexec"
   # Otherwise a power cut could leave a version with empty files.
   find "$staged" ! -type l -exec sync {} +
   # With SELinux, the label of a program decides in which domain systemd runs it.

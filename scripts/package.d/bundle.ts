@@ -52,19 +52,19 @@ const standIns: Plugin = {
  * V8 keeps the source text in memory, so a smaller bundle saves memory. Identifiers are not minified, to keep stack traces readable.
  * Rolldown's own minifier cannot limit the length of lines, and Node.js prints the whole line of an uncaught error.
  */
-const minify = (target: string): Plugin => ({
+const minify: Plugin = {
   name: 'minify',
   renderChunk: async (code) =>
     (
       await transform(code, {
-        target,
+        target: 'node26',
         minifySyntax: true,
         minifyWhitespace: true,
         lineLimit: 200,
         legalComments: 'none',
       })
     ).code,
-});
+};
 
 /**
  * Most commands and the network service never need the 400 kB of English messages, so they are read on first use. The file is opened
@@ -119,8 +119,6 @@ function cliGroup(): CodeSplittingGroup {
 interface BundleOptions {
   /** Source files by the name of their bundle. Default: the CLI with the agent, and its services. */
   readonly entries?: Record<string, string>;
-  /** Default: `node24`. */
-  readonly target?: string;
   readonly plugins?: readonly Plugin[];
 }
 
@@ -132,7 +130,7 @@ const ENTRIES = {
 
 /** Bundles the CLI, the agent and its services. Code behind an `import()` gets a file of its own. Returns the source files that contributed code. */
 export async function bundleAgent(dir: string, options: BundleOptions = {}): Promise<string[]> {
-  const { entries = ENTRIES, target = 'node24', plugins = [] } = options;
+  const { entries = ENTRIES, plugins = [] } = options;
   const { output } = await build({
     input: entries,
     // Paths become part of the bundle, so they must not depend on where the checkout or its node_modules is.
@@ -140,7 +138,7 @@ export async function bundleAgent(dir: string, options: BundleOptions = {}): Pro
     resolve: { symlinks: false },
     platform: 'node',
     external: [...EXTERNAL, ...OPTIONAL_ADDONS],
-    plugins: [...plugins, standIns, messagesOnDemand, minify(target)],
+    plugins: [...plugins, standIns, messagesOnDemand, minify],
     // Bundled CommonJS packages need these.
     transform: { define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' } },
     preserveEntrySignatures: false,

@@ -2,8 +2,8 @@
 // Starts the CLI from its npm package.
 import tls from 'node:tls';
 
-if (tls.setDefaultCACertificates === undefined) {
-  console.error(`error: shoal needs Node.js 22.19, 24.5 or later, but this is ${process.version}`);
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  console.error(`error: shoal needs Node.js 26 or later, but this is ${process.version}`);
   console.error('next: upgrade Node.js, or use a shoal-cli archive, which includes it');
   process.exit(1);
 }

@@ -64,7 +64,6 @@ export async function buildCliBase({ work, version }: ReleaseOptions): Promise<B
   copy(join(ROOT, 'LICENSE'), join(directory, 'LICENSE'));
   const sources = await bundleAgent(join(directory, 'dist'), {
     entries: { shoal: 'agent/cli/main.ts' },
-    target: 'node22',
     plugins: [versionPlugin(version), replaceFile('agent/daemon/main.ts', NO_AGENT)],
   });
   writeJson(join(directory, 'package.json'), { name: 'shoal-cli', version, type: 'module' });
@@ -107,7 +106,7 @@ export function packNpm(base: Base, options: ReleaseOptions): void {
       ...readManifest(directory),
       description: 'The command-line client for Shoal',
       license: manifest.license,
-      engines: { node: '^22.19 || >=24.5' },
+      engines: manifest.engines,
       bin: { shoal: 'shoal.js' },
     });
     return [];

@@ -4,7 +4,7 @@
 # Guests have no route out, so the packages that install.sh needs are installed beforehand. wireguard-go is not among them.
 readonly DISK_PACKAGES='linux-image-cloud-amd64 systemd systemd-sysv systemd-resolved udev dbus kmod e2fsprogs procps apparmor ufw
   openssh-server ca-certificates curl openssl docker.io docker-cli iproute2 iputils-ping iptables nftables conntrack
-  wireguard-tools nginx libnginx-mod-http-lua libnginx-mod-stream lua-cjson rsync restic bind9-dnsutils socat git'
+  wireguard-tools nginx libnginx-mod-http-lua libnginx-mod-stream lua-cjson rsync restic bind9-dnsutils socat git libatomic1'
 
 # The name includes a hash of the recipe, so a change to it builds a new image.
 disk_directory() { echo "$CACHE/vm-$(cat "$REPO"/scripts/vm.d/{disk.sh,apparmor/*} | sha256sum | cut -c 1-8)"; }

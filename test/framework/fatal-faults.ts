@@ -21,7 +21,7 @@ export const fatalFaults = {
   'loop-in-timer': () => new Promise(() => setTimeout(loop, 50)),
   async heap() {
     await delay(50);
-    for (const kept = []; ; ) kept.push(chunk());
+    for (const kept = []; ;) kept.push(chunk());
   },
   /** Other callbacks run between the allocations, and one of them may make the last. */
   async 'heap-over-turns'() {

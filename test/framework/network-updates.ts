@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { byId } from '../../agent/traffic/network/core/network-model.ts';
 import type { NetworkUpdate } from '../../agent/traffic/network/core/network-state.ts';
 import { splitTraffic } from '../../agent/traffic/network/core/traffic-split.ts';

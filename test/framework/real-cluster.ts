@@ -71,7 +71,7 @@ export class RealCluster {
       ...(options.workers ?? []).flatMap((host) => ['--worker', host]),
     ];
     try {
-      for (let made = 0; made < hosts; ) {
+      for (let made = 0; made < hosts;) {
         made = Math.min(hosts, made + atOnce);
         await call(name, ['up', String(made), ...flags]);
       }

@@ -8,7 +8,7 @@ const COLOR = /\u001b\[[0-9;]*m/y;
 export function fitLine(line: string, columns: number): string {
   let shown = '';
   let width = 0;
-  for (let at = 0; at < line.length; ) {
+  for (let at = 0; at < line.length;) {
     COLOR.lastIndex = at;
     const color = COLOR.exec(line)?.[0];
     if (color !== undefined) {

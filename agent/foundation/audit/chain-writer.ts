@@ -77,7 +77,7 @@ export class ChainWriter {
     this.#cancelRetry?.();
     this.#cancelRetry = undefined;
     try {
-      for (let left = this.#pending.length; left > 0; ) left -= await this.#writeBatch();
+      for (let left = this.#pending.length; left > 0;) left -= await this.#writeBatch();
     } catch (error) {
       log.warn({ error, waiting: this.#pending.length, dropped: this.dropped }, 'cannot write the audit log');
       // Part of the batch may be on disk. Those entries are written twice, but the chain stays valid.

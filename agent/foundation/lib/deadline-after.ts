@@ -1,6 +1,6 @@
 /**
  * Returns a signal that aborts after `delayMs`. Use it instead of `AbortSignal.timeout` as an input to
- * `AbortSignal.any`: Node.js 24 leaks the combined signal if it is combined again, which every call to another host
+ * `AbortSignal.any`: Node.js 26 leaks the combined signal if it is combined again, which every call to another host
  * does.
  */
 export function deadlineAfter(delayMs: number): AbortSignal {

@@ -72,7 +72,7 @@ export class DiskFolder implements Folder {
     return withDiskError(async () => {
       await makePrivateDirectory(this.#path);
       await using file = await open(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
-      for (let done = 0; done < content.length; )
+      for (let done = 0; done < content.length;)
         done += (await file.write(content, done, content.length - done, offset + done)).bytesWritten;
     });
   }

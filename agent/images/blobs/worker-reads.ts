@@ -76,7 +76,7 @@ export class WorkerReads {
 
   async #piece(digest: Digest, piece: number, done: Promise<void>): Promise<Uint8Array> {
     const { blobs, pieceArrived } = this.#deps;
-    for (let isDone = false; ; ) {
+    for (let isDone = false; ;) {
       const arrived = Promise.withResolvers<false>();
       using cleanup = new DisposableStack();
       cleanup.defer(pieceArrived.on(() => arrived.resolve(false)));

@@ -16,7 +16,7 @@ export async function retryTimeouts<T>(
   signal: AbortSignal,
   step: () => Promise<T>,
 ): Promise<T> {
-  for (let waitedMs = 0, lostConnections = 0; ; ) {
+  for (let waitedMs = 0, lostConnections = 0; ;) {
     const startMs = clock.monotonicMs();
     try {
       return await step();

@@ -7,8 +7,11 @@ const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 /** RFC 5280, appendix A. Clients match the subject alternative name, so a longer name is simply left out of the subject. */
 const COMMON_NAME_LENGTH_MAX = 64;
 
-/** The library is loaded on first use, because most agents never sign a certificate. In the bundle it has only a default export. */
-const loadLibrary = async () => (await import('@peculiar/x509')).default;
+/** The library is loaded on first use, because most agents never sign a certificate. It needs the polyfill first. */
+async function loadLibrary() {
+  await import('reflect-metadata');
+  return import('@peculiar/x509');
+}
 
 /** Signs ECDSA P-256 certificates. */
 export const x509Signer: Signer = {

@@ -51,8 +51,7 @@ export interface ProxyControllerDeps {
 }
 
 export type ProxyStatus =
-  | { readonly state: 'starting' | 'idle' | 'serving' }
-  | { readonly state: 'failed'; readonly problem: Message };
+  { readonly state: 'starting' | 'idle' | 'serving' } | { readonly state: 'failed'; readonly problem: Message };
 
 type Desired = { readonly input: DesiredProxyInput; readonly state: ProxyState };
 

@@ -5,15 +5,7 @@ import type { MessageKey } from '../../text/messages.ts';
 
 /** What an action is done to. The search asks for one, unless the query names it or there is only one. */
 export type SubjectKind =
-  | 'stack'
-  | 'ownStack'
-  | 'gitStack'
-  | 'app'
-  | 'service'
-  | 'job'
-  | 'cronJob'
-  | 'database'
-  | 'host';
+  'stack' | 'ownStack' | 'gitStack' | 'app' | 'service' | 'job' | 'cronJob' | 'database' | 'host';
 
 /** Something that a user can do, and the place where it is done. The search never performs it. */
 export interface Action {

@@ -11,9 +11,9 @@ import {
 } from '../instructions.ts';
 import { entriesAt, existing, pathsLike, readManifest, type SourceFiles, textAt, valueAt } from '../source-files.ts';
 
-const SERIES = ['24', '22', '20', '18'] as const;
+const SERIES = ['26', '24', '22', '20', '18'] as const;
 const LTS_NAMES = new Map(
-  Object.entries({ fermium: '14', gallium: '16', hydrogen: '18', iron: '20', jod: '22', krypton: '24' }),
+  Object.entries({ fermium: '14', gallium: '16', hydrogen: '18', iron: '20', jod: '22', krypton: '24', lithium: '26' }),
 );
 /** Packages that may need a compiler or OpenSSL, which the slim image lacks. */
 const NATIVE =

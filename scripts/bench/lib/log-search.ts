@@ -33,7 +33,7 @@ async function writeLogs(
   const files = new SegmentStore({ ...fakeLogStorage, folder, clock: systemClock, oldestMsOf });
   const container = { id, name: `${name}-old`, replica, version: 1 };
   const startMs = Date.now() - 2 * 86_400_000;
-  for (let [written, count] = [0, 0]; written < sizeBytes; ) {
+  for (let [written, count] = [0, 0]; written < sizeBytes;) {
     const batches = Array.from({ length: 4 }, () => {
       const ids = randomBytes(8 * BATCH_LINES).toString('hex');
       const lines = Array.from({ length: BATCH_LINES }, (_, index) => {

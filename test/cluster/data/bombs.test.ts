@@ -4,7 +4,7 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { createGzip, gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Response } from 'undici';
 import { afterAll, beforeAll, describe, expect, it, type TestContext } from 'vitest';
 import { downloadBombs, manifestBombs, repeat, tarBombs } from '../../framework/bombs/corpus.ts';
@@ -108,12 +108,12 @@ describe('random input', () => {
   }
 
   it('as the backup of a volume', FUZZ_TIMEOUT, (context) => {
-    const property = fc.asyncProperty(tarArchives, (archive) => tryBackup('volume=data', gzipSync(archive)));
+    const property = fc.property(tarArchives, (archive) => tryBackup('volume=data', gzipSync(archive)));
     return survive(context, () => fc.assert(property, fuzzRuns(RUNS)));
   });
 
   it('as the backup of a stack', FUZZ_TIMEOUT, (context) => {
-    const property = fc.asyncProperty(downloads, (file) => tryBackup('acceptNeeds=true', file));
+    const property = fc.property(downloads, (file) => tryBackup('acceptNeeds=true', file));
     return survive(context, () => fc.assert(property, fuzzRuns(RUNS)));
   });
 });

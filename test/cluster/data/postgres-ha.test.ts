@@ -91,7 +91,7 @@ async function expectNoLoss(what: string, sinceMs: number, faulty?: RealHost): P
 }
 
 async function writeDuringFault(some: readonly RealHost[]): Promise<void> {
-  for (const endMs = Date.now() + FAULT_MS; Date.now() < endMs; ) await moreRows(some);
+  for (const endMs = Date.now() + FAULT_MS; Date.now() < endMs;) await moreRows(some);
 }
 
 async function runCycle({ kind, begin, end, role }: (typeof cycles)[number]): Promise<void> {

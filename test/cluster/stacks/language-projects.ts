@@ -9,7 +9,7 @@ export interface LanguageProject {
 
 const [NGINX, NODE, PYTHON, PHP] = [
   'nginx:stable-alpine',
-  'node:24-slim',
+  'node:26-slim',
   'python:3.13-slim=python-pip',
   'php:8.4-apache',
 ] as const;

@@ -69,7 +69,7 @@ it('the git project follows its pushes, its variables and an edited Dockerfile',
   await using forge = await Forge.start();
   const forward = await exposeOnHost(cluster, host, 3_000, forge.port);
   onTestFinished(() => forward.close());
-  await cluster.script('registry', 'push', 'node:24-slim');
+  await cluster.script('registry', 'push', 'node:26-slim');
   const server = (version: string) => `const { PORT, KEY, EDIT } = process.env;
     const page = ['${version}', require('fs').readFileSync('page'), KEY, EDIT].join();
     require('http').createServer((_, response) => response.end(page)).listen(PORT);`;

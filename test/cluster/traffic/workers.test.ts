@@ -73,7 +73,7 @@ describe('containers on workers', { timeout: 180_000 }, () => {
     await waitFor('the routes', async () => (await visit()) === 'web' && (await visit(8000)) === 'web');
     const responses = new Set<string>();
     const redeploy = deployed(h1, 'team/web', server('web2', 'h2'));
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       for (const port of [80, 8000]) responses.add(await visit(port));
       isDone = (await Promise.race([redeploy, undefined])) !== undefined;
     }

@@ -106,7 +106,7 @@ it('the files of the bundle do not import each other in a cycle', async () => {
   }
   expect(imports.get('shoal.js')).not.toEqual([]);
   // Removing the files that import nothing that is left, until there are none, leaves only cycles and their importers.
-  for (let before = -1; before !== imports.size; ) {
+  for (let before = -1; before !== imports.size;) {
     before = imports.size;
     for (const [name, names] of imports) if (!names.some((each) => imports.has(each))) imports.delete(name);
   }

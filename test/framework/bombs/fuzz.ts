@@ -1,6 +1,6 @@
 // Generates archives and JSON that are nearly valid, so that they get past the first check.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PortableStack } from '../../../agent/data/backups/transfer/core/portable-stack.ts';
 import { type Schema, validValue } from '../../sim/foundation/access/mutations.ts';
 import { downloadOf, framesOf, partOf } from './corpus.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as formats from '../../../console/format/row-formats.ts';
 import { lines } from '../../../console/format/rules.ts';
@@ -104,8 +104,8 @@ const formatsByField = {
 };
 
 describe('the rows of the deploy form', () => {
-  it('lose no property of a request, even if every row is written again from its cells', () => {
-    fc.assert(
+  it('lose no property of a request, even if every row is written again from its cells', async () => {
+    await fc.assert(
       fc.property(request, (given) => {
         const form = formOf(given);
         const rewritten = Object.entries(formatsByField).map(([field, { read, write }]) => [
@@ -122,8 +122,8 @@ describe('the rows of the deploy form', () => {
     );
   });
 
-  it('keep the subpath of a volume whose path is changed', () => {
-    fc.assert(
+  it('keep the subpath of a volume whose path is changed', async () => {
+    await fc.assert(
       fc.property(volume, path, (before, target) => {
         expect(volumeOfCells({ ...cellsOfVolume(before), target }, before)).toEqual({ ...before, target });
       }),
@@ -145,7 +145,7 @@ it.each([
   expect(write(read(line))).toBe(line);
 });
 
-it('shows a schedule as a preset only if that runs at the same times', () => {
+it('shows a schedule as a preset only if that runs at the same times', async () => {
   const field = (...values: string[]) => fc.constantFrom('*', ...values);
   const cron = text(
     field('*/15', '0', '59'),
@@ -159,7 +159,7 @@ it('shows a schedule as a preset only if that runs at the same times', () => {
     field('0', '1-5', '0,6'),
   );
   const expression = fc.oneof(cron, fc.constantFrom('@hourly', '@daily', '@weekly', '@monthly'));
-  fc.assert(
+  await fc.assert(
     fc.property(expression, fc.integer({ min: 0, max: 2 ** 41 }), (typed, nowMs) => {
       const preset = presetOf(typed);
       fc.pre(preset !== undefined);

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readDownload } from '../../../agent/data/backups/transfer/parts.ts';
 import { DEPTH_MAX, isTooComplex } from '../../../agent/foundation/lib/core/try-json.ts';
@@ -33,7 +33,7 @@ const read = (archive: Bytes) =>
 
 it('any archive is read or refused, and in the same way however it is split', FUZZ_TIMEOUT, () =>
   fc.assert(
-    fc.asyncProperty(tarArchives, fc.integer({ min: 50, max: 2_000 }), async (archive, size) => {
+    fc.property(tarArchives, fc.integer({ min: 50, max: 2_000 }), async (archive, size) => {
       expect(await read(split(archive, size)).catch(refusalOf)).toEqual(await read([archive]).catch(refusalOf));
     }),
     fuzzRuns(200),
@@ -48,7 +48,7 @@ it('the files of an archive are the same after it has been packed again', FUZZ_T
   const summaryOf = (entries: Awaited<ReturnType<typeof read>>, prefix = '') =>
     entries.flatMap(({ header, sha256 }) => (header.type === 'file' ? [[prefix + header.name, sha256]] : []));
   return fc.assert(
-    fc.asyncProperty(tarArchives, async (archive) => {
+    fc.property(tarArchives, async (archive) => {
       const entries = await read([archive]).catch(refusalOf);
       // The prefix could take a path over its limits.
       if (typeof entries === 'string' || entries.some(({ header }) => header.name.length > 500)) return;
@@ -64,7 +64,7 @@ it('any download of a backup is read or refused', FUZZ_TIMEOUT, () => {
     for await (const { content } of parts) await read(content);
   };
   return fc.assert(
-    fc.asyncProperty(downloads, async (file) => void (await readAll(file).catch(refusalOf))),
+    fc.property(downloads, async (file) => void (await readAll(file).catch(refusalOf))),
     fuzzRuns(50),
   );
 });

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { hostSettings, localApiUrl } from '../../../agent/cli/client/host-settings.ts';
 import { parseSse, type SseMessage } from '../../../agent/cli/client/sse.ts';
@@ -27,7 +27,7 @@ describe('server-sent events', () => {
   test('parse the same however the stream is chunked', async () => {
     const cuts = fc.uniqueArray(fc.integer({ min: 0, max: stream.length }), { maxLength: 8 });
     await fc.assert(
-      fc.asyncProperty(cuts, async (positions) => {
+      fc.property(cuts, async (positions) => {
         const edges = [0, ...positions.sort((a, b) => a - b), stream.length];
         const chunks = edges.slice(1).map((end, at) => stream.slice(edges[at], end));
         expect(await messages(chunks.filter((chunk) => chunk !== ''))).toEqual(expected);

@@ -114,7 +114,7 @@ export function engineTime(moment: string): string {
  */
 export function textOfLog(bytes: Buffer): string {
   const parts: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const isFramed = at + HEADER_BYTES <= bytes.length && (bytes[at] ?? 255) <= 2 && bytes.readUIntBE(at + 1, 3) === 0;
     if (!isFramed) return bytes.toString('utf8');
     const end = at + HEADER_BYTES + bytes.readUInt32BE(at + 4);

@@ -4,8 +4,7 @@ import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Constraint } from '../../../../protocol/schemas/foundation/common.ts';
 
 export type Match =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly constraint: Constraint; readonly detail: Message };
+  { readonly ok: true } | { readonly ok: false; readonly constraint: Constraint; readonly detail: Message };
 
 /** Checks a host's labels against constraints. On a mismatch, returns the first constraint that fails and an explanation. */
 export function match(labels: Readonly<Record<string, string>>, constraints: readonly Constraint[]): Match {

@@ -14,7 +14,7 @@ export function fairEvictions<T>(
     size: items.reduce((sum, item) => sum + sizeOf(item), 0),
   }));
   const evicted: T[] = [];
-  for (let freed = 0; freed < excess; ) {
+  for (let freed = 0; freed < excess;) {
     const [largest] = owners.sort((a, b) => b.size - a.size);
     const item = largest?.items.shift();
     if (largest === undefined || item === undefined) break;

@@ -32,8 +32,7 @@ export interface CallRequest {
 
 /** The result of a call. */
 export type CallReply =
-  | { readonly ok: true; readonly body: Uint8Array }
-  | { readonly ok: false; readonly error: ShoalError };
+  { readonly ok: true; readonly body: Uint8Array } | { readonly ok: false; readonly error: ShoalError };
 
 export const encodeRequest = (request: CallRequest): Uint8Array => wire.CallRequest.encode(request).finish();
 

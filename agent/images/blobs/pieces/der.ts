@@ -65,7 +65,7 @@ const VALUES_MAX = 64;
 export function decodeAll(bytes: Uint8Array): readonly DerValue[] | undefined {
   const values: DerValue[] = [];
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  for (let at = 0; at < buffer.length; ) {
+  for (let at = 0; at < buffer.length;) {
     const value = decodeOne(buffer.subarray(at));
     if (value === undefined || values.length === VALUES_MAX) return undefined;
     values.push(value);

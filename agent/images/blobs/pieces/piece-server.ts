@@ -183,7 +183,7 @@ export class PieceServer {
     const { clock, upload } = this.#options;
     response.writeHead(200, { 'content-type': 'application/octet-stream', 'content-length': bytes.length });
     let remainingMs = pieceTimeoutMs(bytes.length);
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const chunk = bytes.subarray(at, at + Math.min(WRITE_BYTES, upload.turnBytes));
       const turn = upload.take(chunk.length, gone);
       if (turn !== undefined) await turn;

@@ -40,7 +40,7 @@ function bearerOf(fields: ReadonlyMap<string, string>): Challenge | undefined {
 /** Parses the parameters up to the next scheme. */
 function parameters(text: string): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
-  for (let rest = text; ; ) {
+  for (let rest = text; ;) {
     const [whole, name = '', quoted, plain = ''] = PARAMETER.exec(rest) ?? [];
     if (whole === undefined) return fields;
     fields.set(name.toLowerCase(), quoted?.replaceAll(/\\(.)/g, '$1') ?? plain);

@@ -63,7 +63,7 @@ export class OriginFetcher {
     const { clock } = this.#options;
     const { url } = request.access;
     let failingSinceMs: number | undefined;
-    for (let retries = 0; run.next <= run.last; ) {
+    for (let retries = 0; run.next <= run.last;) {
       const before = run.next;
       try {
         await this.#fetchOnce(request, run, onPiece, signal);

@@ -116,7 +116,7 @@ export class Forwarder {
       this.#lastError = error instanceof ShoalError ? error.codedMessage : msg('logs.spool-failed');
       return;
     }
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       try {
         if (!(await this.#sendBatch(this.#openedSpool))) await this.#waitForLines();
         failures = 0;

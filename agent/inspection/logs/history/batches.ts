@@ -79,7 +79,7 @@ export function decodeLine(line: string): Required<Pick<LogRecord, 'at' | 'strea
 export function splitBatches(bytes: Buffer): { readonly batches: readonly Batch[]; readonly isDamaged: boolean } {
   const batches: Batch[] = [];
   let isDamaged = false;
-  for (let at = 0; at >= 0 && at < bytes.length; ) {
+  for (let at = 0; at >= 0 && at < bytes.length;) {
     const start = at + PREFIX_BYTES;
     const prefix = bytes.toString('latin1', at + 1, start);
     const end = start + Number.parseInt(prefix.slice(8), 16);

@@ -40,7 +40,7 @@ export async function compressSegment(zstd: Zstd, content: Uint8Array): Promise<
 export async function decompressSegment(zstd: Zstd, file: Buffer, from: number, content: Buffer): Promise<Buffer> {
   const to = from + content.fill(0).length;
   const frames: Promise<unknown>[] = [];
-  for (let at = file.indexOf(MARKER); at >= 0 && at + HEAD_BYTES < file.length; ) {
+  for (let at = file.indexOf(MARKER); at >= 0 && at + HEAD_BYTES < file.length;) {
     const next = file.indexOf(MARKER, at + HEAD_BYTES);
     const start = file.readUInt32LE(at + MARKER.length) * FRAME_BYTES;
     if (start < to && start + FRAME_BYTES > from) {

@@ -229,7 +229,7 @@ export class HistoryWriter implements LogSink {
       }
       return encodeBatch({ positions: Object.fromEntries(positions) });
     };
-    for (let left = log.queue.length; left > 0; ) {
+    for (let left = log.queue.length; left > 0;) {
       let count = 0;
       let chars = 0;
       while (count < log.queue.length && chars < WRITE_CHARS) chars += log.queue[count++]?.lines.length ?? 0;

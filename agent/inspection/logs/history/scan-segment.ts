@@ -52,7 +52,7 @@ export async function scanSegment(bytes: Buffer, filter: LineFilter, pace: () =>
   const flag = stream === 'stdout' ? 'o' : 'e';
   const matches: Match[] = [];
   const scan = ({ linesStart, end }: Batch, origin: Origin) => {
-    for (let at = candidateFrom(linesStart); at < end; ) {
+    for (let at = candidateFrom(linesStart); at < end;) {
       const lineEnd = bytes.indexOf(LINE_FEED, at);
       const line = bytes.toString('utf8', grep === undefined ? at : bytes.lastIndexOf(LINE_FEED, at - 1) + 1, lineEnd);
       at = candidateFrom(lineEnd + 1);

@@ -36,7 +36,7 @@ export class ChannelWriter {
   async write(channel: ServerChannel, bytes: Uint8Array, stream: 'stdout' | 'stderr' = 'stdout'): Promise<void> {
     const socket = this.#socket;
     const outgoing = channel.outgoing as Outgoing;
-    for (let at = 0; at < bytes.length && this.isOpen(channel); ) {
+    for (let at = 0; at < bytes.length && this.isOpen(channel);) {
       if (outgoing.window === 0 || socket.writableNeedDrain) {
         await this.#nextActivity();
         continue;

@@ -160,7 +160,7 @@ export class GitWorkspace implements AsyncDisposable {
   ): Promise<void> {
     const args = ['fetch', '--quiet', '--no-tags', '--no-recurse-submodules', ...flags, '--', 'origin', ...refs];
     const fetching = this.run(repository, args, connection).then(() => true);
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       isDone = await Promise.race([fetching, sleep(DISK_CHECK_MS, false)]);
       await this.checkRoom(0);
     }

@@ -10,7 +10,7 @@ export function startOrderOf(
 ): string[][] {
   const all = view.list(appRecords.prefix(stack)).map(({ value }) => value.name);
   const groups = [all.filter((name) => databaseOf(view, stack, 'app', name))];
-  for (let left = all.filter((name) => !groups[0]?.includes(name)); left.length > 0; ) {
+  for (let left = all.filter((name) => !groups[0]?.includes(name)); left.length > 0;) {
     const free = left.filter((name) => !dependencies.get(name)?.some((other) => left.includes(other)));
     const group = free.length > 0 ? free : left;
     groups.push(group);

@@ -94,7 +94,7 @@ export function workerDataHost(context: VolumesContext, copyRecorder: CopyRecord
       using step = await client.open(steps.inspect, { dockerName, sizes }, signal);
       const reader = new ByteReader(step.output());
       const entries = new Map<string, SeedEntry>();
-      for (let length = 0; entries.size < step.result; ) {
+      for (let length = 0; entries.size < step.result;) {
         const entry = await readMessage(reader, entryCodec, RESPONSE_BYTES_MAX);
         length += entry.path.length + entry.content.length;
         if (!sizesByPath.has(entry.path) || entries.has(entry.path) || length > MESSAGE_BYTES_MAX)

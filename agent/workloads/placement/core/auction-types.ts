@@ -49,8 +49,7 @@ export type AuctionEffect =
 
 /** The part of a host's response to an award that the auction uses. */
 export type AwardReply =
-  | { readonly ok: true; readonly claims: readonly Pick<Claim, 'containerId'>[] }
-  | Extract<AwardResult, { ok: false }>;
+  { readonly ok: true; readonly claims: readonly Pick<Claim, 'containerId'>[] } | Extract<AwardResult, { ok: false }>;
 
 export interface Placement {
   readonly replica: number;

@@ -25,7 +25,7 @@ function useBuildLog({ stack, id }: Build) {
   useEffect(() => {
     let after: string | undefined;
     const follow = async (signal: AbortSignal): Promise<void> => {
-      for (let failures = 0; !signal.aborted; ) {
+      for (let failures = 0; !signal.aborted;) {
         try {
           const part = await call('readBuildLog', { params: { stack, build: id }, query: { after }, signal });
           after = part.next;

@@ -61,6 +61,16 @@ describe('packages', () => {
     ]);
   });
 
+  it.for([
+    ['libc.so.6', ['libatomic']],
+    ['libatomic.so.1', []],
+  ] as const)('adds the library that Node.js needs unless ldconfig lists it: %s', ([library, installed]) => {
+    const machine = machineWith(['dnf', 'dockerd', 'curl', 'rsync', 'restic', 'socat', 'ip'], { installed: '' });
+    machine.add('ldconfig', `echo '\t${library} (libc6,x86-64) => /lib64/${library}'`);
+    expect(machine.run('install_packages', { SHOAL_NETWORK: 'off' })).toMatchObject({ status: 0 });
+    expect(machine.lines('installed')).toEqual(installed);
+  });
+
   it('leaves an existing Docker alone', () => {
     const machine = machineWith(['dnf', 'dockerd', 'curl', 'rsync', 'restic', 'socat', 'ip']);
     expect(machine.run('install_packages', { SHOAL_NETWORK: 'off' })).toEqual(SILENT);

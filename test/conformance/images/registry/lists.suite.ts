@@ -40,7 +40,7 @@ function tagsSuite(clientOf: () => RegistryClient): void {
 
     it('are paginated with a link to the next page', async () => {
       const pages: unknown[] = [];
-      for (let next: string | undefined = `${path}?n=4`; next !== undefined; ) {
+      for (let next: string | undefined = `${path}?n=4`; next !== undefined;) {
         const reply: RegistryResponse = await clientOf().ask('GET', next);
         pages.push(Object(jsonOf(reply)).tags);
         next = nextOf(reply);
@@ -142,7 +142,7 @@ function catalogSuite(clientOf: () => RegistryClient): void {
       await client.pushManifest(repository, 'v1', await newImage(client, repository));
     }
     const seen: string[] = [];
-    for (let next: string | undefined = '/v2/_catalog?n=1'; next !== undefined; ) {
+    for (let next: string | undefined = '/v2/_catalog?n=1'; next !== undefined;) {
       const reply: RegistryResponse = await client.ask('GET', next);
       expect(reply.status).toBe(200);
       seen.push(...Object(jsonOf(reply)).repositories);

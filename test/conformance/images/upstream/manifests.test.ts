@@ -106,7 +106,7 @@ describe('upstream manifests', () => {
     const huge = await registry((_request, response) => {
       response.writeHead(200, { 'content-type': TYPE });
       const more = () => {
-        for (let isRoom = true; isRoom && sent < 64 * 1_048_576; ) {
+        for (let isRoom = true; isRoom && sent < 64 * 1_048_576;) {
           sent += 65_536;
           isRoom = response.write(Buffer.alloc(65_536, 0x20));
         }

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Duplex, PassThrough, Readable } from 'node:stream';
+import { Duplex, PassThrough, Readable, type Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
@@ -20,6 +20,9 @@ import { SERVE_FILES_SH } from '../../../../agent/inspection/files/programs/gene
 import { serveSftp } from '../../../../agent/inspection/files/sftp/serve-sftp.ts';
 import { SftpSession } from '../../../../agent/inspection/files/sftp/sftp-session.ts';
 import { packFiles, unpackFiles } from '../../../../protocol/inspection/file-archive.ts';
+
+/** The types of Node.js know only a pair of web streams. */
+const duplexOf = (readable: Readable, writable: Writable) => Duplex.from({ readable, writable } as never);
 
 const large = randomBytes(2 * BLOCK_BYTES + 17);
 const ODD_NAME = "-r $(touch injected) '\\ é*";
@@ -40,7 +43,7 @@ function connect(tools = 'coreutils'): Promise<ContainerTree> {
   if (tools === 'busybox') execFileSync('busybox', ['--install', '-s', at('bin')]);
   const { stdin, stdout } = spawn('sh', ['-c', SERVE_FILES_SH], { cwd: root, env: { PATH: `${at('bin')}:/bin` } });
   onTestFinished(() => void stdin.end());
-  return ContainerTree.connect(Duplex.from({ readable: stdout, writable: stdin }), systemClock);
+  return ContainerTree.connect(duplexOf(stdout, stdin), systemClock);
 }
 
 function expectLarge(path: string): void {
@@ -160,7 +163,7 @@ describe('a hostile container', () => {
   });
 
   it('cannot send an endless response', async () => {
-    const stream = Duplex.from({ readable: fs.createReadStream('/dev/zero'), writable: new PassThrough() });
+    const stream = duplexOf(fs.createReadStream('/dev/zero'), new PassThrough());
     await expect(ContainerTree.connect(stream, systemClock)).rejects.toMatchObject({ cause: { code: 'too-large' } });
     expect(stream.destroyed).toBe(true);
   });

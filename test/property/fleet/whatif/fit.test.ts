@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Bids } from '../../../../agent/fleet/whatif/core/bids.ts';
 import { type Fit, fitOf, type Move, marketOf } from '../../../../agent/fleet/whatif/core/fit.ts';
@@ -137,10 +137,10 @@ const needs = fc.tuple(
   rarely(rule.map((each) => ({ affinity: [each] }))),
 );
 
-it('bounds the replicas that fit, for every order of the auctions and every choice of hosts', () => {
+it('bounds the replicas that fit, for every order of the auctions and every choice of hosts', async () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 14 }), { minLength: 1, maxLength: 3 });
   const apps = fc.array(fc.tuple(fc.integer({ min: 1, max: 2 }), needs), { minLength: 2, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, apps, (free, wanted) => {
       const hosts = free.map(hostOf);
       const moves = wanted.map(([count, parts], index) => moveOf(index, count, Object.assign({}, ...parts)));

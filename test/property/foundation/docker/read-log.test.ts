@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type OpenLog, readLog } from '../../../../agent/foundation/docker/dockerode/read-log.ts';
 import { LineJoiner } from '../../../../agent/inspection/logs/core/line-joiner.ts';
@@ -85,7 +85,7 @@ const reads = fc.array(fc.record({ length: fc.nat(16), follow: fc.boolean(), rot
 
 it('a reader that continues a log gets each line once, also with equal times, streams out of order and rotations', () =>
   fc.assert(
-    fc.asyncProperty(logs([0, 0, 1, 50], fc.constant(''), 7), reads, async (log, partial) => {
+    fc.property(logs([0, 0, 1, 50], fc.constant(''), 7), reads, async (log, partial) => {
       const { texts, read } = createReader();
       for (const { length, follow, rotations: replays } of partial.toSorted((a, b) => a.length - b.length))
         await read(dockerOf(log.slice(0, length), replays), follow);
@@ -97,7 +97,7 @@ it('a reader that continues a log gets each line once, also with equal times, st
 
 it('lines that are the same in time and text are all kept', () =>
   fc.assert(
-    fc.asyncProperty(logs([0, 0, 1], fc.constantFrom('a', 'b'), 30), reads, async (log, partial) => {
+    fc.property(logs([0, 0, 1], fc.constantFrom('a', 'b'), 30), reads, async (log, partial) => {
       const { texts, read } = createReader();
       for (const { length, follow } of partial.toSorted((a, b) => a.length - b.length))
         await read(dockerOf(log.slice(0, length), []), follow);
@@ -108,7 +108,7 @@ it('lines that are the same in time and text are all kept', () =>
 
 it('a follower loses no line when the clock is set back', () =>
   fc.assert(
-    fc.asyncProperty(logs([1, 7, -500], fc.constant(''), 30), async (log) => {
+    fc.property(logs([1, 7, -500], fc.constant(''), 30), async (log) => {
       const { texts, read } = createReader();
       await read(dockerOf(log, []), true);
       expect(texts).toEqual(textsOf(log));

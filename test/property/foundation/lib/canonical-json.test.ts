@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { canonicalJson } from '../../../../agent/foundation/lib/core/canonical-json.ts';
 
@@ -13,8 +13,8 @@ function turned(value: unknown): unknown {
   );
 }
 
-it('equal values give the same text regardless of key order, and the text parses back to the value', () => {
-  fc.assert(
+it('equal values give the same text regardless of key order, and the text parses back to the value', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const text = canonicalJson(value);
       expect(canonicalJson(turned(value))).toBe(text);

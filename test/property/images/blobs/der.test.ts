@@ -1,5 +1,5 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { newIdentity } from '../../../../agent/foundation/mesh/libp2p/identity.ts';
 import { hostOfCertificate, makeCertificate } from '../../../../agent/images/blobs/pieces/certificate.ts';
@@ -57,7 +57,7 @@ function expectCanonical(input: Buffer): void {
 }
 
 describe('the decoder', FUZZ_TIMEOUT, () => {
-  it('returns what was encoded, and refuses it if it is cut short', () => {
+  it('returns what was encoded, and refuses it if it is cut short', async () => {
     const property = fc.property(fc.array(values, { minLength: 1, maxLength: 4 }), fc.nat(), (list, cut) => {
       const encoded = list.map(({ tag, content }) => encode(tag, content));
       // The input is a view into a larger buffer, as network data is.
@@ -67,24 +67,24 @@ describe('the decoder', FUZZ_TIMEOUT, () => {
       const lastBytes = encoded.at(-1)?.length ?? 0;
       expect(decodeAll(input.subarray(0, -1 - (cut % (lastBytes - 1))))).toBeUndefined();
     });
-    fc.assert(property, fuzzRuns(200));
+    await fc.assert(property, fuzzRuns(200));
   });
 
-  it('never throws, and accepts only the shortest encoding of a value', () => {
+  it('never throws, and accepts only the shortest encoding of a value', async () => {
     const inputs = fc.oneof(
       bytes(8).map((list) => Buffer.from(list)),
       mutations,
     );
-    fc.assert(fc.property(inputs, expectCanonical), fuzzRuns(5_000));
+    await fc.assert(fc.property(inputs, expectCanonical), fuzzRuns(5_000));
   });
 });
 
 describe('a mutated certificate', FUZZ_TIMEOUT, () => {
-  it('never throws, and proves no host', () => {
+  it('never throws, and proves no host', async () => {
     const property = fc.property(mutations, (input) => {
       expect(hostOfCertificate(input, NOW_MS)).toBe(input.equals(certificate) ? hostId : undefined);
     });
-    fc.assert(property, fuzzRuns(1_000));
+    await fc.assert(property, fuzzRuns(1_000));
   });
 });
 
@@ -112,29 +112,29 @@ describe('OpenSSL reads what the encoder writes', FUZZ_TIMEOUT, () => {
     return new X509Certificate(sequence(toBeSigned, algorithm, encode(tags.bitString, Buffer.alloc(65))));
   }
 
-  it('for content of any length', () => {
+  it('for content of any length', async () => {
     const property = fc.property(lengths, (length) => {
       expect(parse({ name: 'a'.repeat(length) }).subject).toBe(`CN=${'a'.repeat(length)}`);
     });
-    fc.assert(property, fuzzRuns(200));
+    await fc.assert(property, fuzzRuns(200));
   });
 
-  it('for any object identifier', () => {
+  it('for any object identifier', async () => {
     // Only below the first arc 2 can the second be 40 or more.
     const starts = fc.oneof(fc.tuple(fc.nat(1), fc.nat(39)), fc.tuple(fc.constant(2), fc.nat(100_000)));
     const property = fc.property(starts, fc.array(fc.maxSafeNat(), { maxLength: 6 }), (start, rest) => {
       const objectId = [...start, ...rest].join('.');
       expect(parse({ objectId }).keyUsage).toEqual([objectId]);
     });
-    fc.assert(property, fuzzRuns(300));
+    await fc.assert(property, fuzzRuns(300));
   });
 
-  it('for any time, to the second', () => {
+  it('for any time, to the second', async () => {
     const between = (from: number, to: number) => fc.integer({ min: Date.UTC(from, 0), max: Date.UTC(to, 0) - 1 });
     const times = fc.oneof(between(1900, 1950), between(1950, 2050), between(2050, 10_000));
     const property = fc.property(times, (atMs) => {
       expect(parse({ atMs }).validFromDate.getTime()).toBe(Math.floor(atMs / 1_000) * 1_000);
     });
-    fc.assert(property, fuzzRuns(300));
+    await fc.assert(property, fuzzRuns(300));
   });
 });

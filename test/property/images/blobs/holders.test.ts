@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { holdersOf } from '../../../../agent/images/blobs/core/holders.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
@@ -14,8 +14,8 @@ const members = fc
 const digest = fc.integer({ min: 1, max: 1_000 }).map(digestOf);
 
 /** The number of replicas and of zones is as high as possible, regardless of the order of the members. */
-it('replicas are on distinct hosts, in as many zones as possible', () => {
-  fc.assert(
+it('replicas are on distinct hosts, in as many zones as possible', async () => {
+  await fc.assert(
     fc.property(members, digest, fc.integer({ min: 0, max: 5 }), (all, of, copies) => {
       const holders = holdersOf(of, all, copies);
       expect(new Set(holders).size).toBe(Math.min(copies, all.length));
@@ -27,8 +27,8 @@ it('replicas are on distinct hosts, in as many zones as possible', () => {
 });
 
 /** Only the blobs that a member held move when it leaves, and each needs at most one new replica. */
-it('removing a member that does not hold a blob does not change its holders', () => {
-  fc.assert(
+it('removing a member that does not hold a blob does not change its holders', async () => {
+  await fc.assert(
     fc.property(members, digest, (all, of) => {
       const holders = holdersOf(of, all, 2);
       for (const gone of all) {

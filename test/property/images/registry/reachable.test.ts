@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isKeptByTags } from '../../../../agent/images/registry/core/reachable.ts';
 import { matchesGlob } from '../../../../agent/images/registry/core/retention.ts';
@@ -68,7 +68,7 @@ function kept({ manifests, tags: all, uses }: Scene): ReadonlySet<ManifestRecord
       ...tags.map((tag) => `${tag.repository} ${tag.digest}`),
       ...[...found].flatMap((m) => [m.digest, ...m.manifests.map((c) => c.digest)].map((d) => `${m.repository} ${d}`)),
     ]);
-  for (let before = -1; before < found.size; ) {
+  for (let before = -1; before < found.size;) {
     before = found.size;
     const reached = names();
     for (const m of manifests) {
@@ -79,8 +79,8 @@ function kept({ manifests, tags: all, uses }: Scene): ReadonlySet<ManifestRecord
 }
 
 /** Garbage collection never deletes a referenced manifest and never keeps an unreferenced one. */
-it('lists exactly the manifests that are not reachable', () => {
-  fc.assert(
+it('lists exactly the manifests that are not reachable', async () => {
+  await fc.assert(
     fc.property(scene, (input) => {
       const { unreachable, blobs } = reachable({ ...input, nowMs, graceMs });
       const stays = kept(input);
@@ -93,8 +93,8 @@ it('lists exactly the manifests that are not reachable', () => {
   );
 });
 
-it('skips only repositories that have no garbage', () => {
-  fc.assert(
+it('skips only repositories that have no garbage', async () => {
+  await fc.assert(
     fc.property(scene, (input) => {
       for (const [repository, manifests] of Map.groupBy(input.manifests, (each) => each.repository)) {
         const tags = input.tags.filter((tag) => tag.repository === repository);
@@ -110,10 +110,10 @@ it('skips only repositories that have no garbage', () => {
 });
 
 /** The glob matcher agrees with the equivalent regular expression, which is not used because it can be very slow. */
-it('matches tags as a regular expression does', () => {
+it('matches tags as a regular expression does', async () => {
   const text = fc.stringMatching(/^[ab.]{0,8}$/);
   const glob = fc.stringMatching(/^[ab.*]{0,6}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(text, glob, (tag, pattern) => {
       const source = pattern.replaceAll('.', '\\.').replaceAll(/\*+/g, '.*');
       expect(matchesGlob(tag, pattern)).toBe(new RegExp(`^${source}$`).test(tag));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { loadProject } from '../../../../protocol/compose/load-project.ts';
 import { memoryFiles } from '../../../../protocol/compose/memory-files.ts';
@@ -40,12 +40,12 @@ const file = fc.oneof(
   value.map((text) => `include: ${text}`),
 );
 
-it('returns either a project or an error for any files', () => {
+it('returns either a project or an error for any files', async () => {
   const texts = fc.record(
     { 'compose.yaml': file, 'compose.override.yaml': file, web: noise },
     { requiredKeys: ['compose.yaml'] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (files) => {
       const { project, notices } = loadProject({
         files: memoryFiles(files),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   orderReleaseCommands,
@@ -8,8 +8,8 @@ import {
 const names = [...'abcdefg'];
 const subsets = fc.array(fc.subarray(names), { minLength: names.length, maxLength: names.length });
 
-test('release commands and apps never wait in a circle, and each app waits for its own command', () => {
-  fc.assert(
+test('release commands and apps never wait in a circle, and each app waits for its own command', async () => {
+  await fc.assert(
     fc.property(subsets, subsets, fc.shuffledSubarray(names), (edges, staying, due) => {
       const apps = names.map((name, index) => ({
         name,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CatalogView } from '../../../../agent/foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../../agent/foundation/catalog/records.ts';
@@ -24,7 +24,7 @@ describe('an image', () => {
     unusedHours: fc.nat(48),
   });
 
-  it('is removed exactly if Shoal created all its references, and nothing has used them for the grace period', () => {
+  it('is removed exactly if Shoal created all its references, and nothing has used them for the grace period', async () => {
     const property = fc.property(fc.array(story, { maxLength: 3 }), fc.constantFrom(0, 24), (stories, graceHours) => {
       const all = stories.map((each, index) => {
         const digest = `sha256:${String(index).repeat(64)}` as Digest;
@@ -46,7 +46,7 @@ describe('an image', () => {
       const image = { id: 'one', references: all.map(({ reference }) => reference) };
       expect(isGarbage(image, facts, graceHours * HOUR_MS)).toBe(!mustStay);
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 });
 
@@ -99,7 +99,7 @@ describe('a copy of a volume', () => {
     return { view: view as CatalogView, copies, expired };
   }
 
-  it('on which an app may have run is deleted only after its successor has taken over its data, however short the disk', () => {
+  it('on which an app may have run is deleted only after its successor has taken over its data, however short the disk', async () => {
     const property = fc.property(world, (generated) => {
       const { view, expired } = decide(generated);
       for (const copy of expired.filter(({ state }) => state !== 'filling')) {
@@ -108,10 +108,10 @@ describe('a copy of a volume', () => {
         expect(generated.hostState).toBe('up');
       }
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
-  it('that nothing has marked is deleted only if it is unfinished, and early only if its move cannot have switched', () => {
+  it('that nothing has marked is deleted only if it is unfinished, and early only if its move cannot have switched', async () => {
     const property = fc.property(world, (generated) => {
       const { move, isDiskShort, stories } = generated;
       const { copies, expired } = decide(generated);
@@ -123,11 +123,11 @@ describe('a copy of a volume', () => {
         expect(expired.includes(copy)).toBe(isUnfinished && move?.state !== 'running' && (isOld || isEarly));
       }
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 });
 
-it('the rows of a disk add up to its used space, whatever was measured', () => {
+it('the rows of a disk add up to its used space, whatever was measured', async () => {
   const bytes = fc.oneof(fc.nat(2 ** 21), fc.integer({ min: 0, max: 2 ** 44 }));
   const item: fc.Arbitrary<DiskItem> = fc.record({
     disk: fc.constantFrom('/', '/data'),
@@ -144,5 +144,5 @@ it('the rows of a disk add up to its used space, whatever was measured', () => {
     expect(parts.filter((part) => part.automaticBytes < 0 || part.automaticBytes > part.sizeBytes)).toEqual([]);
     if (!isEstimate) expect(parts.at(-1)).toMatchObject({ kind: 'other', sizeBytes: usedBytes - measuredBytes });
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
 });

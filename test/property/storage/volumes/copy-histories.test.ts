@@ -2,7 +2,7 @@
  * Three hosts change the copies of one volume, each from its own catalog, and exchange some of their records in any order. The
  * records have real timestamps and are merged as in the mesh. Whatever happens, no row goes without a user's or its host's consent.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { EMPTY_VIEW, overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
 import type { CatalogView, Verdict, Write } from '../../../../agent/foundation/catalog/core/verdict.ts';
@@ -204,7 +204,7 @@ const names = [...Object.keys(actions), 'write', 'write', 'switchBack'] as (keyo
 // The first host has the first copy, and so more to do.
 const step = fc.tuple(fc.constantFrom(...names), fc.constantFrom(hostA, ...HOSTS), fc.nat(2 ** 16));
 
-it('keeps every row that no user has deleted and no host has given up, however the records merge', () => {
+it('keeps every row that no user has deleted and no host has given up, however the records merge', async () => {
   const property = fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), (steps) => {
     const mesh = new Mesh();
     for (const [name, host, pick] of steps) actions[name](mesh, host, pick);
@@ -225,5 +225,5 @@ it('keeps every row that no user has deleted and no host has given up, however t
       expect(holders.some(isServedOrNamed)).toBe(true);
     }
   });
-  fc.assert(property, { numRuns: 600 });
+  await fc.assert(property, { numRuns: 600 });
 });

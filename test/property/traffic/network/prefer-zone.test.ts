@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ClientHosts } from '../../../../agent/traffic/network/core/client-hosts.ts';
 import { localityOf, preferZone } from '../../../../agent/traffic/network/core/prefer-zone.ts';
@@ -21,8 +21,8 @@ type Endpoints = Parameters<typeof preferZone>[0];
 const localWeights = (all: Endpoints, from: string, zones: readonly string[]) =>
   preferZone(all, localityOf(from, zones)).map(({ localWeight }) => localWeight ?? Number.NaN);
 
-it('keeps the share of each version and of the canaries, so an app with a weight always has an endpoint', () => {
-  fc.assert(
+it('keeps the share of each version and of the canaries, so an app with a weight always has an endpoint', async () => {
+  await fc.assert(
     fc.property(endpoints, senders, (all, zones) => {
       const split = preferZone(all, localityOf(zones[0], zones));
       expect(split).toMatchObject(all);
@@ -34,8 +34,8 @@ it('keeps the share of each version and of the canaries, so an app with a weight
   );
 });
 
-it('loads every replica as much as without zones, if all hosts send the same amount', () => {
-  fc.assert(
+it('loads every replica as much as without zones, if all hosts send the same amount', async () => {
+  await fc.assert(
     fc.property(endpoints, senders, (all, zones) => {
       const sent = zones.map((from) => localWeights(all, from, zones));
       for (const [index, { weight }] of all.entries()) {
@@ -46,8 +46,8 @@ it('loads every replica as much as without zones, if all hosts send the same amo
   );
 });
 
-it("sends a replica at most twice its share if all clients are in this zone, and keeps each version's share", () => {
-  fc.assert(
+it("sends a replica at most twice its share if all clients are in this zone, and keeps each version's share", async () => {
+  await fc.assert(
     fc.property(endpoints, senders, (all, zones) => {
       const locality = localityOf(zones[0], zones);
       const split = preferZone(all, locality && { ...locality, clientShare: 1 });
@@ -59,13 +59,13 @@ it("sends a replica at most twice its share if all clients are in this zone, and
   );
 });
 
-it('finds the client hosts of an app, and announces each change of them', () => {
+it('finds the client hosts of an app, and announces each change of them', async () => {
   const keys = ['a', 'b', 'c', 'd'];
   const container = fc.record({
     hostId: fc.constantFrom('h1' as HostId, 'h2' as HostId),
     networks: fc.subarray(['x', 'y']),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.constantFrom(...keys), fc.array(container, { maxLength: 2 }))), (changes) => {
       const clients = new ClientHosts();
       const running = new Map<string, (typeof changes)[number][1]>();

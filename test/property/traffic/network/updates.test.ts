@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { KernelRules } from '../../../../agent/traffic/network/core/kernel-rules.ts';
 import { NameResolver } from '../../../../agent/traffic/network/core/name-resolver.ts';
@@ -38,8 +38,8 @@ function run(script: string, kernel: Kernel = new Map()): Kernel {
   return kernel;
 }
 
-it('after any series of updates, the kernel has what a full load gives it', () => {
-  fc.assert(
+it('after any series of updates, the kernel has what a full load gives it', async () => {
+  await fc.assert(
     fc.property(updates, (series) => {
       const model = new NetworkModel(empty);
       const rules = new KernelRules(model);
@@ -56,7 +56,7 @@ it('after any series of updates, the kernel has what a full load gives it', () =
   );
 });
 
-it('after any series of updates, names resolve as after a full load', () => {
+it('after any series of updates, names resolve as after a full load', async () => {
   const names = [
     ...[...APPS, 'any'].flatMap((app) => [app, `tasks.${app}`, `1.${app}`, `shop-${app}-1`, `${app}.shop.internal`]),
     ...[...ADDRESSES, ...APP_ADDRESSES].map((address) => `${address.split('.').reverse().join('.')}.in-addr.arpa`),
@@ -65,7 +65,7 @@ it('after any series of updates, names resolve as after a full load', () => {
     ['10.208.1.1', ...ADDRESSES]
       .flatMap((client) => names.map((name) => resolver.resolve(client, name)))
       .map((answer) => (answer.kind === 'found' ? { ...answer, addresses: answer.addresses.toSorted() } : answer));
-  fc.assert(
+  await fc.assert(
     fc.property(updates, (series) => {
       const [model, resolver] = [new NetworkModel(empty), new NameResolver(empty)];
       for (const update of series) {
@@ -77,8 +77,8 @@ it('after any series of updates, names resolve as after a full load', () => {
   );
 });
 
-it('any update can be undone', () => {
-  fc.assert(
+it('any update can be undone', async () => {
+  await fc.assert(
     fc.property(updates, networkUpdate, (series, last) => {
       const model = new NetworkModel(empty);
       for (const update of series) model.apply(update);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { diffVersions } from '../../../../agent/workloads/apps/core/version-diff.ts';
 import type { FileRecord, FileSpec } from '../../../../protocol/schemas/workloads/file.ts';
@@ -28,8 +28,8 @@ function make(world: World, spec: Partial<VersionSpec>): Version | undefined {
 }
 
 describe('files of any version', () => {
-  it('can all be mounted together if they are accepted, and keep their contents', () => {
-    fc.assert(
+  it('can all be mounted together if they are accepted, and keep their contents', async () => {
+    await fc.assert(
       fc.property(files, (asked) => {
         const world = newApp();
         const version = make(world, { files: asked });
@@ -46,8 +46,8 @@ describe('files of any version', () => {
     );
   });
 
-  it('give the same version in any order, and when given by digest', () => {
-    fc.assert(
+  it('give the same version in any order, and when given by digest', async () => {
+    await fc.assert(
       fc.property(files, (asked) => {
         const world = newApp();
         const version = make(world, { files: asked });
@@ -58,9 +58,9 @@ describe('files of any version', () => {
     );
   });
 
-  it('give an empty diff only for equal versions, and the inverse diff when swapped', () => {
+  it('give an empty diff only for equal versions, and the inverse diff when swapped', async () => {
     const spec = fc.record({ files, env: fc.dictionary(fc.constantFrom('A', 'B'), fc.string({ maxLength: 2 })) });
-    fc.assert(
+    await fc.assert(
       fc.property(spec, spec, (one, other) => {
         const world = newApp();
         const from = make(world, one);

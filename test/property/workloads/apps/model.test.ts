@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { composeOperation } from '../../../../agent/workloads/apps/core/operation-view.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
@@ -63,8 +63,8 @@ function finishDeletion(world: World, { id }: AppOperationRecord): void {
 }
 
 /** For any sequence of requests, a deployment has at most one running operation. */
-it('the catalog stays consistent under any sequence of requests', () => {
-  fc.assert(
+it('the catalog stays consistent under any sequence of requests', async () => {
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 25 }), (acts) => {
       const world = newWorld();
       for (const what of acts) {
@@ -87,8 +87,8 @@ it('the catalog stays consistent under any sequence of requests', () => {
   );
 });
 
-it('deciding a command does not modify the catalog', () => {
-  fc.assert(
+it('deciding a command does not modify the catalog', async () => {
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 10 }), act, (acts, last) => {
       const world = newWorld();
       for (const what of acts) perform(world, what);
@@ -100,7 +100,7 @@ it('deciding a command does not modify the catalog', () => {
   );
 });
 
-it('done is at most total, and a running deploy has a step for every desired replica', () => {
+it('done is at most total, and a running deploy has a step for every desired replica', async () => {
   const container = fc.record({
     replica: fc.integer({ min: 0, max: 5 }),
     version: fc.integer({ min: 1, max: 2 }),
@@ -108,7 +108,7 @@ it('done is at most total, and a running deploy has a step for every desired rep
     ready: fc.boolean(),
     hostStatus: fc.constantFrom('alive', 'suspect', 'dead', 'left'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(container, { maxLength: 8 }), count, (containers, replicas) => {
       const world = newWorld();
       const verdict = world.do({ kind: 'app.deploy', ...names, replicas, spec: { image: 'nginx:1' } });

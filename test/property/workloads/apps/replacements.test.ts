@@ -72,8 +72,8 @@ const working = (slots: readonly Slot[], gone: ReadonlySet<string> = new Set()) 
   ).length;
 
 describe('arrangeSlots', () => {
-  it('assigns each container once, and returns one slot per desired replica with a unique number', () => {
-    fc.assert(
+  it('assigns each container once, and returns one slot per desired replica with a unique number', async () => {
+    await fc.assert(
       fc.property(world, (given) => {
         const { slots, excess } = arrange(given);
         expect(slots).toHaveLength(given.replicas);
@@ -87,8 +87,8 @@ describe('arrangeSlots', () => {
 });
 
 describe('planReplacements', () => {
-  it('never makes more replicas unavailable than maxUnavailable allows', () => {
-    fc.assert(
+  it('never makes more replicas unavailable than maxUnavailable allows', async () => {
+    await fc.assert(
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
         const moves = planReplacements({
@@ -106,8 +106,8 @@ describe('planReplacements', () => {
     );
   });
 
-  it('never stops a moving container first', () => {
-    fc.assert(
+  it('never stops a moving container first', async () => {
+    await fc.assert(
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
         const { removals } = planReplacements({
@@ -124,8 +124,8 @@ describe('planReplacements', () => {
     );
   });
 
-  it('starts at most one batch, and only moves while the rollout is paused', () => {
-    fc.assert(
+  it('starts at most one batch, and only moves while the rollout is paused', async () => {
+    await fc.assert(
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
         const { starts } = planReplacements({
@@ -155,11 +155,11 @@ describe('a rollout', () => {
       return { cluster: 'default', version: 2, replicas, operationId: 'op', rollout: startRollout(start) };
     });
 
-  it('never has more open replicas than replicas', () => {
+  it('never has more open replicas than replicas', async () => {
     const steps = fc.array(fc.oneof(fc.constantFrom('revert', 'resume'), fc.integer({ min: 0, max: 9 })), {
       maxLength: 6,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(rolling, steps, (start, acts) => {
         let state: Rolling = start;
         for (const act of acts) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ask, quote } from '../../../../agent/workloads/placement/core/ask.ts';
 import { Auction } from '../../../../agent/workloads/placement/core/auction.ts';
@@ -118,14 +118,14 @@ function run(sites: readonly Site[], wanted: Requirement, replicas: number, allO
   return outcome;
 }
 
-it('a dry run has the same outcome as the real auction and changes no ledger', () => {
+it('a dry run has the same outcome as the real auction and changes no ledger', async () => {
   const scene = fc.record({
     sites: fc.array(site, { minLength: 1, maxLength: 8 }),
     needs,
     replicas: fc.integer({ min: 1, max: 12 }),
     allOrNothing: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(scene, (drawn) => {
       const { spread, ...rest } = drawn.needs;
       const wanted = requirement({ ...rest, ...(spread === undefined ? {} : { spread }) });

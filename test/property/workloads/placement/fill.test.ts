@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fill } from '../../../../agent/workloads/placement/core/fill.ts';
 import { FAILURES_TO_COME_LAST } from '../../../../agent/workloads/placement/core/recent-failures.ts';
@@ -27,8 +27,8 @@ const count = (hosts: readonly string[], host: string) => hosts.filter((each) =>
 const slotsOf = (list: readonly Offer[]) => list.reduce((sum, { slots }) => sum + slots, 0);
 
 describe('filling offers', () => {
-  it('uses no slot twice and leaves none free while replicas are missing', () => {
-    fc.assert(
+  it('uses no slot twice and leaves none free while replicas are missing', async () => {
+    await fc.assert(
       fc.property(offers, fc.nat(40), fc.nat(), (list, replicas, seed) => {
         const { hosts } = run(list, replicas, seed);
         expect(hosts).toHaveLength(Math.min(replicas, slotsOf(list)));
@@ -37,8 +37,8 @@ describe('filling offers', () => {
     );
   });
 
-  it('depends on the seed and the offers, but not on their order', () => {
-    fc.assert(
+  it('depends on the seed and the offers, but not on their order', async () => {
+    await fc.assert(
       fc.property(
         offers.chain((list) => fc.tuple(fc.constant(list), fc.shuffledSubarray(list, { minLength: list.length }))),
         fc.nat(20),
@@ -50,16 +50,16 @@ describe('filling offers', () => {
     );
   });
 
-  it('assigns one replica at a time, so a smaller request gets a prefix of a larger one', () => {
-    fc.assert(
+  it('assigns one replica at a time, so a smaller request gets a prefix of a larger one', async () => {
+    await fc.assert(
       fc.property(offers, fc.nat(20), fc.nat(), (list, replicas, seed) => {
         expect(run(list, replicas + 1, seed).hosts.slice(0, replicas)).toEqual(run(list, replicas, seed).hosts);
       }),
     );
   });
 
-  it('balances zones as far as their slots allow', () => {
-    fc.assert(
+  it('balances zones as far as their slots allow', async () => {
+    await fc.assert(
       fc.property(calmOffers, fc.nat(30), fc.nat(), (list, replicas, seed) => {
         const { hosts } = run(list, replicas, seed);
         const zones = [...Map.groupBy(list, ({ zone }) => zone).values()];
@@ -73,8 +73,8 @@ describe('filling offers', () => {
     );
   });
 
-  it('gives a host no second replica while another host in its zone has none and a free slot', () => {
-    fc.assert(
+  it('gives a host no second replica while another host in its zone has none and a free slot', async () => {
+    await fc.assert(
       fc.property(calmOffers, fc.nat(30), fc.nat(), (list, replicas, seed) => {
         const { hosts } = run(list, replicas, seed);
         for (const zone of Map.groupBy(list, ({ zone }) => zone).values()) {
@@ -88,8 +88,8 @@ describe('filling offers', () => {
     );
   });
 
-  it('uses hosts that keep failing only when all others are full', () => {
-    fc.assert(
+  it('uses hosts that keep failing only when all others are full', async () => {
+    await fc.assert(
       fc.property(offers, fc.nat(30), fc.nat(), (list, replicas, seed) => {
         const { hosts } = run(list, replicas, seed);
         const isFailing = ({ recentFailures }: Offer) => recentFailures >= FAILURES_TO_COME_LAST;

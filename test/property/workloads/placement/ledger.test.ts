@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { assertNever } from '../../../../agent/foundation/lib/core/context.ts';
 import { ask } from '../../../../agent/workloads/placement/core/ask.ts';
@@ -156,8 +156,8 @@ function check({ ledger, nowMs }: Desk, hasPromised: boolean): void {
   expect(new Set(reservations.map(({ auctionId }) => auctionId)).size).toBe(reservations.length);
 }
 
-it('never reserves more than the host has, for any sequence of requests', () => {
-  fc.assert(
+it('never reserves more than the host has, for any sequence of requests', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const desk = new Desk();
       for (const next of steps) check(desk, desk.take(next));

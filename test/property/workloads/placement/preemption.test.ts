@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ask } from '../../../../agent/workloads/placement/core/ask.ts';
 import { fill } from '../../../../agent/workloads/placement/core/fill.ts';
@@ -46,8 +46,8 @@ function hostWith(all: readonly Resident[], freeBytes: number) {
 const subsetsOf = <T>(all: readonly T[]): T[][] =>
   all.reduce<T[][]>((sets, each) => sets.flatMap((set) => [set, [...set, each]]), [[]]);
 
-it('offers room exactly if some set of outranked replicas frees enough, and stops as few as any such set', () => {
-  fc.assert(
+it('offers room exactly if some set of outranked replicas frees enough, and stops as few as any such set', async () => {
+  await fc.assert(
     fc.property(residents, rank, fc.nat(5), fc.integer({ min: 1, max: 30 }), (all, own, freeBytes, bytes) => {
       const [least] = subsetsOf(all.filter((each) => outranks(own, each.rank)))
         .filter((set) => set.reduce((sum, each) => sum + each.bytes, freeBytes) >= bytes)
@@ -63,11 +63,11 @@ it('offers room exactly if some set of outranked replicas frees enough, and stop
   );
 });
 
-it('never counts on one victim twice, and never reserves more than the host has', () => {
+it('never counts on one victim twice, and never reserves more than the host has', async () => {
   const asks = fc.array(
     fc.record({ rank, bytes: fc.integer({ min: 1, max: 9 }), replicas: fc.integer({ min: 1, max: 3 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(residents, fc.nat(5), asks, (all, freeBytes, requests) => {
       const { ledger, bid } = hostWith(all, freeBytes);
       const check = () => {
@@ -97,8 +97,8 @@ it('never counts on one victim twice, and never reserves more than the host has'
   );
 });
 
-it('lets no two replicas displace each other', () => {
-  fc.assert(fc.property(rank, rank, (a, b) => !(outranks(a, b) && outranks(b, a))));
+it('lets no two replicas displace each other', async () => {
+  await fc.assert(fc.property(rank, rank, (a, b) => !(outranks(a, b) && outranks(b, a))));
 });
 
 it('tells a second preemption to try again while the first holds the victims', () => {

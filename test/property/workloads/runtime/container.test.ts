@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   deadlineOf,
@@ -62,8 +62,8 @@ function callResult(c: ManagedContainer, how: string): ContainerEvent {
 const restart = fc.constantFrom('always', 'on-failure', 'never');
 
 describe('a container, for any sequence of events', () => {
-  it('frees its claim exactly once, makes one call at a time, and can always be reported', () => {
-    fc.assert(
+  it('frees its claim exactly once, makes one call at a time, and can always be reported', async () => {
+    await fc.assert(
       fc.property(restart, fc.array(fc.tuple(happening, fc.nat(20_000)), { maxLength: 60 }), (policy, happenings) => {
         const c = newContainer(identityWith({ restart: policy }));
         let nowMs = 0;
@@ -100,8 +100,8 @@ describe('a container, for any sequence of events', () => {
     );
   });
 
-  it('that is being removed is gone as soon as the engine responds', () => {
-    fc.assert(
+  it('that is being removed is gone as soon as the engine responds', async () => {
+    await fc.assert(
       fc.property(restart, fc.array(happening, { maxLength: 40 }), (policy, happenings) => {
         const c = newContainer(identityWith({ restart: policy }));
         const ctx = { nowMs: 50_000, rng: () => 0.5 };

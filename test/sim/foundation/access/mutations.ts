@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import openApi from '../../../../protocol/openapi.json' with { type: 'json' };
 import { VICTIM } from './api-scenario.ts';
 
@@ -52,15 +52,15 @@ const BY_FIELD: Readonly<Record<string, string>> = {
 };
 const SUFFIXES = ['\ud800', '\0', '\r\n x', '"\';{}$(x)\\%', '/../..', '\u202e😀'];
 
+/** Arbitrary strings that match each pattern of the API. fast-check supports no lookaheads. */
 const samples = new Map<string, string[]>();
-
-/** Returns arbitrary strings that match a pattern. fast-check supports no lookaheads. */
-function matching({ pattern }: Schema): string[] {
-  if (pattern === undefined || /\(\?<?[!=]|\\p/.test(pattern)) return [];
-  const found = samples.get(pattern) ?? fc.sample(fc.stringMatching(new RegExp(pattern)), { numRuns: 2, seed: 1 });
-  samples.set(pattern, found);
-  return found;
+for (const [quoted] of JSON.stringify(openApi).matchAll(/(?<="pattern":)"(\\.|[^"\\])*"/g)) {
+  const pattern: string = JSON.parse(quoted);
+  if (samples.has(pattern) || /\(\?<?[!=]|\\p/.test(pattern)) continue;
+  samples.set(pattern, await fc.sample(fc.stringMatching(new RegExp(pattern)), { numRuns: 2, seed: 1 }));
 }
+
+const matching = ({ pattern = '' }: Schema): string[] => samples.get(pattern) ?? [];
 
 /** Builds the smallest value that a schema accepts. */
 export function validValue(reference: Schema, field = ''): unknown {

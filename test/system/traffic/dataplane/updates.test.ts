@@ -1,6 +1,6 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { KernelRules } from '../../../../agent/traffic/network/core/kernel-rules.ts';
 import { NetworkModel } from '../../../../agent/traffic/network/core/network-model.ts';
@@ -40,7 +40,7 @@ async function listed(namespace: Namespace) {
 it('leaves nftables as a full load does, and state.json untouched', async () => {
   const model = new NetworkModel(bed.stateOf(host));
   let sequence = await reset();
-  for (const update of fc.sample(networkUpdate, { seed: 1, numRuns: 60 })) {
+  for (const update of await fc.sample(networkUpdate, { seed: 1, numRuns: 60 })) {
     expect(await host.dataplane.update(sequence, update, signal), host.service.output()).toBe(++sequence);
     model.apply(update);
     await bed.outside.sh(`nft -f - <<'END'\n${new KernelRules(new NetworkModel(model.state())).script}END`);

@@ -15,7 +15,7 @@ async function take(count: number) {
   const lines: Line[] = [];
   const dropped: Record<string, number> = {};
   await waitFor(`${count} lines`, async () => {
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       const chunk = await world.proxy.takeAccessLog(NEVER);
       for (const { routeId, lines: bytes } of chunk.batches)
         for (const line of Buffer.from(bytes).toString('latin1').split('\n').slice(0, -1)) {

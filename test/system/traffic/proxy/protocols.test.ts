@@ -63,7 +63,7 @@ it('serves HTTP/2, and limits its bodies of unknown length', async () => {
 });
 
 it('passes a two-way gRPC stream with its trailers', async () => {
-  const server = http2.createServer().on('stream', (stream, headers) => {
+  const server = http2.createServer().on('stream', (stream: http2.ServerHttp2Stream, headers) => {
     const response = { 'content-type': 'application/grpc', 'x-client': headers['x-forwarded-for'] };
     stream.respond(response, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' })).pipe(stream);

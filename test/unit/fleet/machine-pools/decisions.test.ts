@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import { notesOf } from '../../../../agent/data/backups/mesh-restore/core/restore-notes.ts';
@@ -44,7 +44,7 @@ const facts: fc.Arbitrary<MachineFacts> = fc.record({
   ),
 });
 
-it('never gives up a host with data or without a finished drain, and concludes nothing without a list', () => {
+it('never gives up a host with data or without a finished drain, and concludes nothing without a list', async () => {
   const isSafe = (machine: MachineRecord, given: MachineFacts) => {
     const [step, { host, listed }] = [nextStep(machine, given), given];
     const isFree = host?.drain === 'finished' && host.keptFor === undefined;
@@ -56,7 +56,7 @@ it('never gives up a host with data or without a finished drain, and concludes n
     if (step.type === 'remove-lost-host') return listed === 'absent' && host?.keptFor === undefined;
     return step.type !== 'forget' || listed === 'absent';
   };
-  fc.assert(fc.property(machines, facts, isSafe), { numRuns: 5_000 });
+  await fc.assert(fc.property(machines, facts, isSafe), { numRuns: 5_000 });
 });
 
 it('restores pools without their machines, which have the tags of another mesh', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Topic } from '../../../../agent/foundation/catalog/core/topics.ts';
 import { ListChanges } from '../../../../agent/foundation/http/list-changes.ts';
@@ -84,13 +84,13 @@ describe('changes of a list', () => {
     changes.stop();
   });
 
-  it('always reproduce the list, for any sequence of changes and requests', () => {
+  it('always reproduce the list, for any sequence of changes and requests', async () => {
     const step = fc.record({
       id: fc.constantFrom('a', 'b', 'c', 'd'),
       value: fc.option(fc.nat(3)),
       asks: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const { items, changes, notify } = follow();
         let seen = new Map<string, number>();

@@ -14,7 +14,7 @@ const eventAt = (n: number, app = 'shop'): Event => ({
 
 async function allPages(ask: Ask, path: string, limit: number): Promise<string[][]> {
   const pages: string[][] = [];
-  for (let cursor = ''; pages.length < 20; ) {
+  for (let cursor = ''; pages.length < 20;) {
     const page = (await ask({ url: `${path}?limit=${limit}${cursor === '' ? '' : `&cursor=${cursor}`}` })).json();
     pages.push(page.items.map(({ name }: { name: string }) => name));
     if (page.nextCursor === undefined) return pages;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Incident } from '../../../../agent/health/notifications/core/incidents.ts';
 import { advance } from '../../../../agent/health/notifications/delivery/core/advance.ts';
@@ -160,10 +160,10 @@ it('fits in a record, drops only the messages of the team that floods it, and sa
   expect(nextOf(channel.state)?.notes.join()).toMatch(/dropped.*: [1-9]/);
 });
 
-it('names every condition that lasts, and keeps nothing once all have ended', () => {
+it('names every condition that lasts, and keeps nothing once all have ended', async () => {
   const all = [lost, dbDown, ofApp('route.errors', 'shop', 'web'), ofApp('app.down', 'wiki', 'web')];
   const phases = fc.array(fc.tuple(fc.integer({ min: 10, max: 300 }), fc.subarray(all)), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(phases, fc.subarray(all), (earlier, lasting) => {
       const channel = new Channel();
       for (const [seconds, incidents] of earlier) channel.pass(seconds, ...incidents);

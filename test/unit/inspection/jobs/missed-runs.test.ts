@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { openMissOf, surplusRuns } from '../../../../agent/inspection/jobs/core/run-progress.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
 
 const states = fc.array(fc.constantFrom('missed', 'skipped', 'succeeded', 'failed', 'cancelled'), { size: 'medium' });
 
-it('neither ends nor revives the problem of a missed run when it prunes the history', () => {
-  fc.assert(
+it('neither ends nor revives the problem of a missed run when it prunes the history', async () => {
+  await fc.assert(
     fc.property(states, fc.integer({ min: 1, max: 4 }), (all, history) => {
       const runs = all.map((state, index) => ({ id: String(index), state }) as Run);
       let kept: Run[] = [];

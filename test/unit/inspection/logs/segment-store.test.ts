@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { FakeFolder } from '../../../../agent/foundation/lib/folder-fake.ts';
@@ -112,7 +112,7 @@ it('any damage is reported, and costs only the batches that it touches', async (
   const batches = ['a', 'b', 'c', 'd'].map((text) => batchOf([text]));
   const size = batches[0]?.length ?? 0;
   await fc.assert(
-    fc.asyncProperty(fc.nat(4 * size - 1), fc.integer({ min: 1, max: size }), async (from, length) => {
+    fc.property(fc.nat(4 * size - 1), fc.integer({ min: 1, max: size }), async (from, length) => {
       const to = Math.min(4 * size, from + length);
       const intact = ['a', 'b', 'c', 'd'].filter((_, index) => (index + 1) * size <= from || index * size >= to);
       expect(await scan(Buffer.concat(batches).fill(0, from, to))).toEqual({ texts: intact, isDamaged: true });

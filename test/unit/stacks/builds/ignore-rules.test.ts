@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import type { Ignore } from '@balena/dockerignore';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { IgnoreRules } from '../../../../protocol/build-context/ignore-rules.ts';
 
@@ -24,7 +24,7 @@ describe('.dockerignore', () => {
     expect(at(text, path).isIgnored).toBe(isIgnored);
   });
 
-  it("agrees with a port of Docker's matcher", () => {
+  it("agrees with a port of Docker's matcher", async () => {
     const pathOf = (...names: string[]) =>
       fc.array(fc.constantFrom(...names), { minLength: 1, maxLength: 3 }).map((all) => all.join('/'));
     const line = fc
@@ -33,7 +33,7 @@ describe('.dockerignore', () => {
     const property = fc.property(fc.array(line, { maxLength: 4 }), pathOf('a', 'b', 'ab', 'c'), (lines, path) => {
       expect(at(lines.join('\n'), path).isIgnored).toBe(reference().add(lines).ignores(path));
     });
-    fc.assert(property, { numRuns: 3_000, seed: 1 });
+    await fc.assert(property, { numRuns: 3_000, seed: 1 });
   });
 
   it('enters an ignored directory only if an exception can match in it', () => {

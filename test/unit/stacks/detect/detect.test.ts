@@ -48,7 +48,7 @@ const rails = (gems = '', files: Files = {}) => ({
 const rack = (Gemfile: string, files: Files = {}) => ({ Gemfile, 'config.ru': '', ...files });
 
 const cases: [string, Files, ...string[]][] = [
-  ['npm without a lock file', node(), 'FROM node:24-slim', 'npm install --include=dev', 'CMD ["node", "web.js"]'],
+  ['npm without a lock file', node(), 'FROM node:26-slim', 'npm install --include=dev', 'CMD ["node", "web.js"]'],
   ['npm', node({}, { 'package-lock.json': '' }), 'package.json package-lock.json ./\nRUN npm ci'],
   [
     'an ignored lock file',
@@ -61,8 +61,8 @@ const cases: [string, Files, ...string[]][] = [
   ['an old pnpm lock file', node({}, { 'pnpm-lock.yaml': "lockfileVersion: '6.0'" }), 'pnpm@8\n'],
   ['packageManager', node({ packageManager: 'pnpm@11.1.2+sha512.ab' }, { 'yarn.lock': '' }), 'pnpm@11.1.2\n'],
   ['workspaces', node({ workspaces: ['a'] }), '. .\nRUN npm install'],
-  ['a native module', node({ dependencies: { bcrypt: '5' } }), 'FROM node:24\n'],
-  ['an open range', node({ engines: { node: '>=14' } }), 'node:24-slim'],
+  ['a native module', node({ dependencies: { bcrypt: '5' } }), 'FROM node:26\n'],
+  ['an open range', node({ engines: { node: '>=14' } }), 'node:26-slim'],
   ['a closed range', node({ engines: { node: '>= 18 <21' } }), 'node:20-slim'],
   ['a minor version', node({ engines: { node: '~20.11' } }), 'node:20.11-slim'],
   ['a future version', node({ engines: { node: '>=28' } }), 'node:28-slim'],

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { builtInTemplates } from '../../../../protocol/templates/built-in.ts';
 import { checkTemplate } from '../../../../protocol/templates/check-template.ts';
@@ -135,12 +135,12 @@ it("declares volumes, ships inline files as they are, and drops Coolify's keys",
   ]);
 });
 
-it('keeps any text of a value', () => {
+it('keeps any text of a value', async () => {
   const texts = fc.oneof(
     fc.string({ unit: 'grapheme' }),
     fc.constantFrom('no', 'null', '007', '1e3', '', ' a\n\n b\n', '~'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       fc.pre(!/[$%\0]/.test(text));
       expect(specOf(templateOf({ web: `environment: { A: ${JSON.stringify(text)} }` })).env).toEqual({ A: text });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { maskOptions } from '../../../../agent/storage/volumes/core/plugins.ts';
 
@@ -13,9 +13,9 @@ it.each([
   expect(maskOptions(text, [value])).toBe(masked);
 });
 
-it('hides a value that is quoted, escaped or URL-encoded', () => {
+it('hides a value that is quoted, escaped or URL-encoded', async () => {
   const forms = fc.constantFrom<(text: string) => string>(String, JSON.stringify, encodeURIComponent);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), fc.stringMatching(/^[a-z0-9]{4,12}$/), fc.string(), forms, (before, core, after, form) => {
       const value = before + core + after;
       expect(maskOptions(`=${form(value)},`, [value])).not.toContain(core);

@@ -1,5 +1,5 @@
 import dnsPacket, { type Packet, type RecordType } from 'dns-packet';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   afterProbe,
@@ -109,7 +109,7 @@ describe('the answers of a name server', () => {
     expect(first).not.toEqual(second);
   });
 
-  it('never throws on damaged queries, never responds to a response, and does not amplify beyond the rate limit', () => {
+  it('never throws on damaged queries, never responds to a response, and does not amplify beyond the rate limit', async () => {
     const damaged = fc
       .tuple(
         fc.constantFrom(queryOf(`a.dev.${ZONE}`, 'A', edns()), queryOf(`no.${ZONE}`, 'TXT'), queryOf(ZONE, 'SOA')),
@@ -122,7 +122,7 @@ describe('the answers of a name server', () => {
         for (const [offset, value] of changes) bytes[offset] = value;
         return bytes.subarray(0, length);
       });
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, (query) => {
         const response = send(query);
         expect(response && send(response)).toBeUndefined();

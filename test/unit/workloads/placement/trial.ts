@@ -71,7 +71,7 @@ export class Trial {
 
   /** Advances time in ticks of 50 ms. */
   pass(forMs: number): void {
-    for (const untilMs = this.nowMs + forMs; this.nowMs < untilMs; ) {
+    for (const untilMs = this.nowMs + forMs; this.nowMs < untilMs;) {
       this.nowMs += 50;
       this.#take(this.auction.tick(this.#context()));
     }

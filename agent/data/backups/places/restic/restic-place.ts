@@ -190,7 +190,7 @@ export class ResticPlace implements Place {
   /** restic 0.14 reports no progress of a restore, so this measures the volume. */
   async #report(dockerName: string, onProgress: (bytes: number) => void, signal: AbortSignal): Promise<void> {
     const { clock, volumeFiles } = this.#deps;
-    for (let delayMs = MEASURE_MS; await pause(clock, delayMs, signal); ) {
+    for (let delayMs = MEASURE_MS; await pause(clock, delayMs, signal);) {
       const startMs = clock.monotonicMs();
       const usage = await volumeFiles.measure(dockerName, signal).catch(() => undefined);
       if (usage !== undefined) onProgress(usage.sizeBytes);

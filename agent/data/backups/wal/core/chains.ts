@@ -116,7 +116,7 @@ export function piecesAfter(pieces: readonly WalPiece[], chain: string, baseMs: 
     .filter((piece) => piece.chain === chain && piece.to.readMs >= baseMs)
     .sort((a, b) => compareText(b.to.position, a.to.position));
   const run: WalPiece[] = [];
-  for (let next = left.find(({ from }) => from.readMs <= baseMs); next !== undefined; ) {
+  for (let next = left.find(({ from }) => from.readMs <= baseMs); next !== undefined;) {
     run.push(next);
     const { position } = next.to;
     next = left.find(({ from, to }) => from.position <= position && position < to.position);

@@ -17,7 +17,7 @@ export type Channel = 'udp' | 'tcp' | 'truncate';
 /** Reads the name of the only question. `dns-packet` would lose the difference between a dot in a label and one between labels. */
 function readName(bytes: Buffer): { readonly name: string; readonly endOffset: number } | undefined {
   const labels: string[] = [];
-  for (let offset = HEADER_BYTES; offset < HEADER_BYTES + NAME_LENGTH_MAX; ) {
+  for (let offset = HEADER_BYTES; offset < HEADER_BYTES + NAME_LENGTH_MAX;) {
     const length = bytes[offset++];
     if (length === undefined || length > LABEL_LENGTH_MAX) return undefined;
     if (length === 0) return { name: labels.join('.').toLowerCase(), endOffset: offset };

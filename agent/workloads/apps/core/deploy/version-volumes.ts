@@ -43,8 +43,7 @@ export const NO_VOLUMES: VersionVolumes = {
 
 /** The state of the volumes on a draining host. `settling`: empty volumes are left, which may get data when their apps stop. */
 export type DrainVolumes =
-  | { readonly state: 'done' | 'moving' | 'settling' }
-  | { readonly state: 'failed'; readonly reason: Message };
+  { readonly state: 'done' | 'moving' | 'settling' } | { readonly state: 'failed'; readonly reason: Message };
 
 /** What the controllers of apps, jobs and drains need from the volumes module. */
 export interface VolumePlacement {

@@ -157,16 +157,16 @@ const bodies: readonly (readonly [string, BodyCodec<never>, fc.Arbitrary<unknown
 );
 
 describe.each(bodies)('the body of %s', (_, codec, values) => {
-  it('survives an encode and decode round trip', () => {
-    fc.assert(
+  it('survives an encode and decode round trip', async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         expect(codec.decode(codec.encode(value as never))).toEqual(value);
       }),
     );
   });
 
-  it('is rejected with an error code if it is malformed', () => {
-    fc.assert(
+  it('is rejected with an error code if it is malformed', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         try {
           codec.decode(bytes);

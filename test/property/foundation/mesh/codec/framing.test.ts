@@ -12,8 +12,8 @@ function cut(bytes: Uint8Array, places: readonly number[]): Uint8Array[] {
 }
 
 describe('length-prefixed frames', () => {
-  it('are decoded unchanged, however the bytes are split', () => {
-    fc.assert(
+  it('are decoded unchanged, however the bytes are split', async () => {
+    await fc.assert(
       fc.property(frames, fc.array(fc.nat(), { maxLength: 20 }), (sent, places) => {
         const reader = new FrameReader(MAX_BYTES);
         const bytes = Buffer.concat(sent.map(withLength));
@@ -23,8 +23,8 @@ describe('length-prefixed frames', () => {
     );
   });
 
-  it('either throw or stay within the size limit, for any input', () => {
-    fc.assert(
+  it('either throw or stay within the size limit, for any input', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 3_000 }), { maxLength: 4 }), (chunks) => {
         const reader = new FrameReader(MAX_BYTES);
         try {

@@ -12,16 +12,16 @@ import { gossipMessage } from './arbitraries.ts';
 const frame = fc.array(gossipMessage, { maxLength: 6 });
 
 describe('gossip frames', () => {
-  it('survive an encode and decode round trip, in order', () => {
-    fc.assert(
+  it('survive an encode and decode round trip, in order', async () => {
+    await fc.assert(
       fc.property(frame, (messages) => {
         expect(decodeFrame(encodeFrame(messages))).toEqual({ isValid: true, messages, rejected: 0, unknown: 0 });
       }),
     );
   });
 
-  it('have the total size of their messages', () => {
-    fc.assert(
+  it('have the total size of their messages', async () => {
+    await fc.assert(
       fc.property(frame, (messages) => {
         const sum = messages.reduce((bytes, message) => bytes + messageBytes(message), 0);
         expect(encodeFrame(messages).length).toBe(sum);
@@ -29,8 +29,8 @@ describe('gossip frames', () => {
     );
   });
 
-  it('never throw and never yield an invalid message, for any input', () => {
-    fc.assert(
+  it('never throw and never yield an invalid message, for any input', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 500 }), (bytes) => {
         const { isValid, messages } = decodeFrame(bytes);
         expect(isValid || messages.length === 0).toBe(true);
@@ -40,7 +40,7 @@ describe('gossip frames', () => {
     );
   });
 
-  it('lose at most the message whose bytes were corrupted', () => {
+  it('lose at most the message whose bytes were corrupted', async () => {
     const damaged = fc.record({
       before: gossipMessage,
       victim: gossipMessage,
@@ -48,7 +48,7 @@ describe('gossip frames', () => {
       at: fc.nat(),
       bits: fc.integer({ min: 1, max: 255 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, ({ before, victim, after, at, bits }) => {
         const bytes = Uint8Array.from(encodeMessage(victim));
         const index = at % bytes.length;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeRecord, encodeRecord } from '../../../../../agent/foundation/mesh/core/records/codec.ts';
 import type { CatalogRecord, Hlc } from '../../../../../agent/foundation/mesh/core/records/record.ts';
@@ -15,16 +15,16 @@ const record: fc.Arbitrary<CatalogRecord> = fc.record({
 });
 
 describe('records on disk', () => {
-  it('survive an encode and decode round trip', () => {
-    fc.assert(
+  it('survive an encode and decode round trip', async () => {
+    await fc.assert(
       fc.property(record, (one) => {
         expect(decodeRecord(encodeRecord(one))).toEqual({ ok: true, record: one });
       }),
     );
   });
 
-  it('are rejected without throwing if malformed', () => {
-    fc.assert(fc.property(fc.uint8Array(), (bytes) => !decodeRecord(bytes).ok));
-    fc.assert(fc.property(fc.json(), (json) => !decodeRecord(new TextEncoder().encode(json)).ok));
+  it('are rejected without throwing if malformed', async () => {
+    await fc.assert(fc.property(fc.uint8Array(), (bytes) => !decodeRecord(bytes).ok));
+    await fc.assert(fc.property(fc.json(), (json) => !decodeRecord(new TextEncoder().encode(json)).ok));
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CatalogState, getRecord } from '../../../../../agent/foundation/mesh/core/records/catalog.ts';
 import { draft } from '../../../../../agent/foundation/mesh/core/records/draft.ts';
@@ -64,7 +64,7 @@ describe.each([
   });
 });
 
-it('of two results of an operation, a newer request beats a success, and a success beats a failure', () => {
+it('of two results of an operation, a newer request beats a success, and a success beats a failure', async () => {
   const key = 'operations/a';
   const results = [
     { state: 'failed' },
@@ -72,7 +72,7 @@ it('of two results of an operation, a newer request beats a success, and a succe
     { state: 'superseded', problem: { code: 'superseded' } },
   ];
   const pair = fc.subarray(results, { minLength: 2, maxLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(authors, pair, timeMs, timeMs, ([one, other], [weaker, stronger], weakerMs, strongerMs) => {
       const [left, right] = sidesWith(key, { state: 'running' });
       write(left, one, weakerMs, { key, value: JSON.stringify(weaker) });
@@ -93,9 +93,9 @@ it('an operation that has run for long is kept from its end on', () => {
   expect(getRecord(state, key)).toBeUndefined();
 });
 
-it('a decisive follow-up beats any number of other follow-ups, but no edit by a user', () => {
+it('a decisive follow-up beats any number of other follow-ups, but no edit by a user', async () => {
   const key = 'apps/a/b';
-  fc.assert(
+  await fc.assert(
     fc.property(authors, times, fc.boolean(), ([one, other], reverts, isEdited) => {
       const [left, right] = sidesWith(key, {});
       write(left, one, LATER_MS, { key, value: '{"by":"rollout"}', isFollowUp: true, isDecisive: true });

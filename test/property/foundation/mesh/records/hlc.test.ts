@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   compareHlc,
@@ -18,16 +18,16 @@ const parts = fc.record({ ms: fc.nat({ max: 2 ** 48 - 1 }), counter: fc.nat({ ma
 const wall = fc.integer({ min: NOW_MS - 3_600_000, max: NOW_MS + 3_600_000 });
 
 describe('hybrid logical clock', () => {
-  it('parses what it formats', () => {
-    fc.assert(
+  it('parses what it formats', async () => {
+    await fc.assert(
       fc.property(parts, (stamp) => {
         expect(parseHlc(formatHlc(stamp))).toEqual(stamp);
       }),
     );
   });
 
-  it('sorts as text by time, then counter, then author', () => {
-    fc.assert(
+  it('sorts as text by time, then counter, then author', async () => {
+    await fc.assert(
       fc.property(parts, parts, (a, b) => {
         const expected =
           a.ms - b.ms || a.counter - b.counter || (a.author < b.author ? -1 : a.author > b.author ? 1 : 0);
@@ -36,8 +36,8 @@ describe('hybrid logical clock', () => {
     );
   });
 
-  it('issues increasing timestamps even if the wall clock jumps back', () => {
-    fc.assert(
+  it('issues increasing timestamps even if the wall clock jumps back', async () => {
+    await fc.assert(
       fc.property(fc.array(wall, { minLength: 2, maxLength: 50 }), author, (times, who) => {
         const clock = newClock();
         const stamps = times.map((nowMs) => tick(clock, nowMs, who));
@@ -46,8 +46,8 @@ describe('hybrid logical clock', () => {
     );
   });
 
-  it('issues timestamps later than any that it has received', () => {
-    fc.assert(
+  it('issues timestamps later than any that it has received', async () => {
+    await fc.assert(
       fc.property(parts, wall, author, (remote, nowMs, who) => {
         const clock = newClock();
         const isFuture = remote.ms > nowMs + limits.clockAheadMs;
@@ -85,8 +85,8 @@ describe('hybrid logical clock', () => {
     expect(parseHlc(text)).toBeUndefined();
   });
 
-  it('parses or rejects any text without throwing', () => {
-    fc.assert(
+  it('parses or rejects any text without throwing', async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         const stamp = parseHlc(text);
         if (stamp !== undefined) expect(formatHlc(stamp)).toBe(text);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { retentionRules } from '../../../../../agent/daemon/modules.ts';
 import { catalogSummary, newCatalog } from '../../../../../agent/foundation/mesh/core/records/catalog.ts';
@@ -11,18 +11,18 @@ import { heldRecords } from '../../../../unit/foundation/mesh/records/records.ts
 import { catalogOf, NOW_MS, recordsOf, script } from './scripts.ts';
 
 /** Generates the same records in two different orders, with some duplicates. */
-const deliveries = fc.tuple(script(40), fc.infiniteStream(fc.nat())).map(([happenings, picks]) => {
+const deliveries = fc.tuple(script(40), fc.iterator(fc.nat(), { minLength: Infinity })).map(([happenings, picks]) => {
   const written = recordsOf(happenings);
   const order = [...written, ...written.filter((_, i) => i % 3 === 0)]
-    .map((record) => ({ record, at: picks.next().value }))
+    .map((record) => ({ record, at: picks.next().value ?? 0 }))
     .sort((a, b) => a.at - b.at)
     .map(({ record }) => record);
   return { written, order };
 });
 
 describe('merge', () => {
-  it('gives the same records and hash tree regardless of order and duplicates', () => {
-    fc.assert(
+  it('gives the same records and hash tree regardless of order and duplicates', async () => {
+    await fc.assert(
       fc.property(deliveries, ({ written, order }) => {
         const [a, b] = [catalogOf(written), catalogOf(order)];
         expect(heldRecords(b)).toEqual(heldRecords(a));
@@ -32,8 +32,8 @@ describe('merge', () => {
     );
   });
 
-  it('is idempotent', () => {
-    fc.assert(
+  it('is idempotent', async () => {
+    await fc.assert(
       fc.property(deliveries, ({ written, order }) => {
         const state = catalogOf(written);
         const again = merge(state, [...order, ...heldRecords(state)], NOW_MS);
@@ -42,8 +42,8 @@ describe('merge', () => {
     );
   });
 
-  it('is associative: members that exchange their records converge', () => {
-    fc.assert(
+  it('is associative: members that exchange their records converge', async () => {
+    await fc.assert(
       fc.property(deliveries, fc.nat(), ({ order }, cut) => {
         const at = order.length === 0 ? 0 : cut % order.length;
         const [a, b] = [catalogOf(order.slice(0, at)), catalogOf(order.slice(at))];
@@ -56,8 +56,8 @@ describe('merge', () => {
     );
   });
 
-  it('keeps the latest version, and every version without a successor in the history', () => {
-    fc.assert(
+  it('keeps the latest version, and every version without a successor in the history', async () => {
+    await fc.assert(
       fc.property(script(30), (happenings) => {
         const written = recordsOf(happenings);
         const state = catalogOf(written);
@@ -78,8 +78,8 @@ describe('merge', () => {
     );
   });
 
-  it('keeps the hash tree consistent with the records', () => {
-    fc.assert(
+  it('keeps the hash tree consistent with the records', async () => {
+    await fc.assert(
       fc.property(deliveries, ({ order }) => {
         const state = catalogOf(order);
         const tree = new HashTree();
@@ -89,7 +89,7 @@ describe('merge', () => {
     );
   });
 
-  it('never throws and accepts no invalid record, whatever a peer sends', () => {
+  it('never throws and accepts no invalid record, whatever a peer sends', async () => {
     const text = fc.oneof(
       fc.string(),
       fc.constantFrom('stacks/a', 'history/stacks/a/x', '{}', '[]', 'null', '12D3KooWanna'),
@@ -103,7 +103,7 @@ describe('merge', () => {
       value: text,
       ancestors: fc.array(stamp, { maxLength: 10 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(hostile), (records) => {
         const state = newCatalog(retentionRules);
         const { quarantined } = merge(state, records, NOW_MS);

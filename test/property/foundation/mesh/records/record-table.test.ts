@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { leafOf } from '../../../../../agent/foundation/mesh/core/records/hash-tree.ts';
 import { hlcMs } from '../../../../../agent/foundation/mesh/core/records/hlc.ts';
@@ -26,8 +26,8 @@ const anyRecord = fc
     }),
   );
 
-it('behaves like a map of records after any sequence of puts and deletes', () => {
-  fc.assert(
+it('behaves like a map of records after any sequence of puts and deletes', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.oneof(anyRecord, anyKey), { maxLength: 20 }), (changes) => {
       const table = new RecordTable();
       const model = new Map<string, CatalogRecord>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rank, stewardOf } from '../../../../../agent/foundation/mesh/core/rendezvous.ts';
 import type { HostId } from '../../../../../protocol/ids.ts';
@@ -7,8 +7,8 @@ const members = fc.uniqueArray(fc.string({ minLength: 1, maxLength: 20 }), { min
 const asHosts = (names: readonly string[]) => names as readonly HostId[];
 
 describe('rendezvous', () => {
-  it('ranks all members independently of input order', () => {
-    fc.assert(
+  it('ranks all members independently of input order', async () => {
+    await fc.assert(
       fc.property(fc.string(), members, (key, names) => {
         const order = rank(key, asHosts(names), names.length);
         expect([...order].sort()).toEqual([...names].sort());
@@ -19,8 +19,8 @@ describe('rendezvous', () => {
     );
   });
 
-  it('moves only the keys of a member that leaves', () => {
-    fc.assert(
+  it('moves only the keys of a member that leaves', async () => {
+    await fc.assert(
       fc.property(fc.string(), members, fc.nat(), (key, names, at) => {
         const gone = names[at % names.length];
         const before = rank(key, asHosts(names), names.length);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { retentionRules } from '../../../../../agent/daemon/modules.ts';
 import { type CatalogState, newCatalog } from '../../../../../agent/foundation/mesh/core/records/catalog.ts';
 import { draft } from '../../../../../agent/foundation/mesh/core/records/draft.ts';

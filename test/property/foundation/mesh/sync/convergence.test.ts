@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { merge } from '../../../../../agent/foundation/mesh/core/records/merge.ts';
 import { recordsOf, script } from '../records/scripts.ts';
@@ -21,8 +21,8 @@ const versions = fc.array(
 );
 
 describe('anti-entropy', () => {
-  it('converges from any initial state, even if a third of the messages are lost', () => {
-    fc.assert(
+  it('converges from any initial state, even if a third of the messages are lost', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.integer({ min: 2, max: 5 }),

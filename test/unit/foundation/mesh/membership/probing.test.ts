@@ -29,7 +29,7 @@ class Bench {
     forMs: number,
     respond: (to: HostId, message: GossipMessage) => readonly [HostId, GossipMessage][] = () => [],
   ): void {
-    for (const endMs = this.nowMs + forMs; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + forMs; this.nowMs < endMs;) {
       this.nowMs += 100;
       const before = this.effects.length;
       this.#take(membershipStep(this.state, { type: 'tick', isLate: false, lagMs: this.lagMs }, this.#ctx()));
