@@ -144,7 +144,7 @@ function withRangeAround({ around, ...flags }: LogFlags): LogFlags {
 }
 
 /** Prints the logs of all sources by time, or follows them. */
-export async function printLogs(session: Session, given: LogFlags, sources: readonly Source[]): Promise<void> {
+async function printLogs(session: Session, given: LogFlags, sources: readonly Source[]): Promise<void> {
   const flags = withRangeAround(given);
   const { container, since, until, grep, stream, previous } = flags;
   const tail = flags.tail === 'all' ? undefined : (flags.tail ?? (since === undefined ? TAIL_LINES : undefined));

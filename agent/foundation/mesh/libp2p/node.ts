@@ -4,7 +4,6 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { createLibp2p, type Libp2p } from 'libp2p';
 import { limits } from '../../../../protocol/limits.ts';
-import { batchingWindowUpdates } from './batch-window-updates.ts';
 import { droppingLateFrames } from './late-frames.ts';
 import { withSend } from './with-send.ts';
 
@@ -23,7 +22,7 @@ export const DIAL_MS = 15_000;
 
 /** More than calls and streams may open together, so that gossip always gets a stream. */
 const muxedStreams = 3 * (limits.callsPerPeer + limits.streamsPerPeer);
-const yamuxing = yamux({
+const muxing = yamux({
   maxInboundStreams: muxedStreams,
   maxOutboundStreams: muxedStreams,
   // The window must fit in the read buffer, or the streams of a slow reader are reset.
@@ -32,7 +31,6 @@ const yamuxing = yamux({
   // A burst of calls can reach the peer before it has finished its handshake.
   maxEarlyStreams: limits.callsPerPeer,
 });
-const muxing = () => batchingWindowUpdates(yamuxing());
 
 /**
  * Creates a minimal libp2p node with TCP, Noise and yamux. It needs no identify service (addresses and protocols are

@@ -214,7 +214,7 @@ describe('one stream', () => {
     vi.useFakeTimers();
     const stream = new EventStream();
     vi.advanceTimersByTime(10_000);
-    expect(stream.read()?.toString()).toBe(': begin\n\n: still here\n\n: still here\n\n');
+    expect(stream.read(stream.readableLength)?.toString()).toBe(': begin\n\n: still here\n\n: still here\n\n');
     stream.destroy();
     expect(vi.getTimerCount()).toBe(0);
   });
@@ -241,7 +241,9 @@ describe('one stream', () => {
   it('never lets data start a new line', () => {
     const stream = new EventStream();
     stream.send({ id: '1', event: 'x', data: 'a\n\nevent: forged' });
-    expect(stream.read()?.toString()).toBe(': begin\n\nid: 1\nevent: x\ndata: "a\\n\\nevent: forged"\n\n');
+    expect(stream.read(stream.readableLength)?.toString()).toBe(
+      ': begin\n\nid: 1\nevent: x\ndata: "a\\n\\nevent: forged"\n\n',
+    );
     stream.destroy();
   });
 });

@@ -256,7 +256,7 @@ function onNeighbours(state: GossipState, { peers, tree, fixed }: Neighbours): v
   const current = new Set(peers);
   const isTreeBroken = [...state.eager].some((peer) => !current.has(peer));
   const known = new Set([...state.eager, ...state.lazy]);
-  for (const side of [state.eager, state.lazy]) for (const peer of side) if (!current.has(peer)) side.delete(peer);
+  forgetOthers(state, current);
   for (const peer of tree) {
     if (!current.has(peer) || (known.has(peer) && !isTreeBroken)) continue;
     state.lazy.delete(peer);
@@ -265,9 +265,11 @@ function onNeighbours(state: GossipState, { peers, tree, fixed }: Neighbours): v
   for (const peer of peers) if (!state.eager.has(peer)) state.lazy.add(peer);
   state.fixed = new Set(fixed);
   for (const peer of fixed) move(peer, state.lazy, state.eager);
-  for (const known of [state.announcements, state.prunedAtMs]) {
-    for (const peer of known.keys()) if (!current.has(peer)) known.delete(peer);
-  }
+}
+
+function forgetOthers({ eager, lazy, announcements, prunedAtMs }: GossipState, peers: ReadonlySet<HostId>): void {
+  for (const known of [eager, lazy, announcements, prunedAtMs])
+    for (const peer of known.keys()) if (!peers.has(peer)) known.delete(peer);
 }
 
 /** Moves a neighbour between the eager and lazy sets. Does nothing if the peer is not in the source set. */

@@ -44,18 +44,20 @@ export function buildRings(self: HostId, others: readonly HostId[]): Rings {
 /** Searches the rings breadth first from the first member, and returns the parent and the children of `self`. */
 function spanningLinksOf(self: HostId, orders: readonly (readonly HostId[])[]): HostId[] {
   const positions = orders.map((order) => new Map(order.map((hostId, at) => [hostId, at])));
+  const adjacentTo = (hostId: HostId) =>
+    orders.flatMap((order, ring) =>
+      [1, -1].flatMap((step) => order.at(((positions[ring]?.get(hostId) ?? 0) + step) % order.length) ?? []),
+    );
   const reached = new Set(orders[0]?.slice(0, 1));
   const links: HostId[] = [];
   // The loop also visits the members that it adds.
   for (const parent of reached) {
-    for (const [ring, order] of orders.entries())
-      for (const step of [1, -1]) {
-        const child = order.at(((positions[ring]?.get(parent) ?? 0) + step) % order.length);
-        if (child === undefined || reached.has(child)) continue;
-        reached.add(child);
-        if (parent === self) links.push(child);
-        if (child === self) links.push(parent);
-      }
+    for (const child of adjacentTo(parent)) {
+      if (reached.has(child)) continue;
+      reached.add(child);
+      if (parent === self) links.push(child);
+      if (child === self) links.push(parent);
+    }
     if (parent === self) break;
   }
   return links;
