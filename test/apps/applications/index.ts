@@ -5,16 +5,22 @@ import { etcd, etcdReplicas } from './etcd.ts';
 import { gitea } from './gitea.ts';
 import { minio } from './minio.ts';
 import { mosquitto } from './mosquitto.ts';
+import { nats } from './nats.ts';
 import { patroni } from './patroni.ts';
 import { postgres } from './postgres.ts';
+import { prefect } from './prefect.ts';
 import { prometheus } from './prometheus.ts';
 import { rabbitmq } from './rabbitmq.ts';
 import { sentinel } from './sentinel.ts';
 import { wordpress } from './wordpress.ts';
+import { zookeeper } from './zookeeper.ts';
 
 /** The slowest come first, because only a few are deployed at a time. */
 const APPLICATIONS = [
+  prefect,
   patroni,
+  zookeeper,
+  nats,
   etcdReplicas,
   sentinel,
   postgres,
