@@ -4,7 +4,15 @@ import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import manifest from '../../package.json' with { type: 'json' };
 import { checksums } from './files.ts';
-import { buildAgentBase, buildCliBase, packAgent, packCli, packNpm, type ReleaseOptions } from './release.ts';
+import {
+  buildAgentBase,
+  buildCliBase,
+  packAgent,
+  packCli,
+  packNpm,
+  type ReleaseOptions,
+  writeGetScript,
+} from './release.ts';
 import { fetchRuntime, type Runtime } from './runtime.ts';
 import { sign } from './sign.ts';
 
@@ -38,14 +46,15 @@ async function buildRelease(targets: readonly string[], options: ReleaseOptions)
     if (targets.includes('npm')) packNpm(base, options);
     for (const runtime of clis) packCli(base, runtime, options);
   }
-  const files = readdirSync(out).filter((file) => /^shoal-.*\.(tar\.gz|tgz|cdx\.json)$/.test(file));
+  if (agents.length > 0) writeGetScript(options);
+  const files = readdirSync(out).filter((file) => /^(shoal-.*\.(tar\.gz|tgz|cdx\.json)|get-shoal\.sh)$/.test(file));
   writeFileSync(join(out, 'SHA256SUMS'), checksums(out, files.sort()));
   rmSync(join(out, 'SHA256SUMS.minisig'), { force: true });
   if (signKey !== undefined) sign(signKey, join(out, 'SHA256SUMS'), version);
 }
 
 const command = new Command('scripts/package')
-  .description('Builds the archives of a release, their SBOMs and SHA256SUMS.')
+  .description('Builds the archives of a release, their SBOMs, get-shoal.sh and SHA256SUMS.')
   .option('--out <directory>', 'where to write the files', 'release')
   .option('--target <list>', 'what to build, separated by commas', TARGETS.join(','))
   .option('--version <version>', 'the version that the agent and the CLI report', manifest.version)

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
 import { FEATURES } from '../../protocol/foundation/features.ts';
@@ -111,6 +111,18 @@ export function packNpm(base: Base, options: ReleaseOptions): void {
     });
     return [];
   });
+}
+
+/** Writes the script of the one-line install, with the checksums of the agent's archives that the output folder has. */
+export function writeGetScript({ out, version, signKey }: ReleaseOptions): void {
+  const archives = readdirSync(out).filter(
+    (file) => file.startsWith(`shoal-${version}-linux-`) && file.endsWith('.tar.gz'),
+  );
+  const script = readFileSync(join(import.meta.dirname, 'get-shoal.sh'), 'utf8')
+    .replaceAll('@VERSION@', version)
+    .replace('@IS_SIGNED@', signKey === undefined ? 'no' : 'yes')
+    .replace('@CHECKSUMS@', checksums(out, archives.sort()).trim());
+  writeFileSync(join(out, 'get-shoal.sh'), script);
 }
 
 /** Writes an archive with one top folder, and its SBOM. `addFiles` completes a copy of the base, and returns what it added. */

@@ -59,6 +59,7 @@ beforeAll(async () => {
   await Promise.all(steps);
   await cp(releases.path, cluster.sharedFolder, { recursive: true });
   await cp(TEST_IMAGES, join(cluster.sharedFolder, 'images.tar'));
+  await cp('/usr/bin/busybox', join(cluster.sharedFolder, 'busybox'));
   // The test registry stands in for Docker Hub.
   await cluster.script('registry');
   const image = [`docker-archive:${TEST_IMAGES}:shoal-test:1`, 'docker://127.0.0.1:5000/library/web:1'];
@@ -70,14 +71,15 @@ beforeEach(({ onTestFailed }) =>
   onTestFailed(async () => console.error(...(await onAll("journalctl -n 25 -u 'shoal*'").catch(() => [])))),
 );
 
-it('installs from a release, and adds a host with the printed command', async () => {
-  const archive = `/mnt/${OLD}/shoal-${OLD}-linux-x64.tar.gz`;
+it('installs from a release with one line, and adds a host with the printed command', async () => {
+  const address = `http://${cluster.host(2).ip}:8099/${OLD}`;
+  await on('h2', 'systemd-run -u releases /mnt/busybox httpd -f -p 8099 -h /mnt');
   await on('h1', 'mkdir -p /home/ann/site; echo mine >/home/ann/site/page; docker load -i /mnt/images.tar');
   await on('h1', `docker run -d --name old --restart always -p 80:80 -v /home/ann/site:/data shoal-test:3`);
   await eventually('h1', 'curl -sf localhost').toBe('shoal test image');
   await on('h1', LOAD);
-  // The variable only saves the time to pack the release again.
-  const output = await on('h1', `tar -xf ${archive}; cd shoal*; INSTALL_SHOAL_ARCHIVE=${archive} ./install.sh`);
+  const output = await on('h1', `curl -fsSL ${address}/get-shoal.sh | sh -s -- ${address}`);
+  await on('h2', 'systemctl stop releases');
   expect(output).toContain('verified the signature');
   expect(output).toContain(`https://${cluster.host(1).ip}:7443`);
   await on('h2', await on('h1', 'shoal host add'));

@@ -30,7 +30,7 @@ beforeAll(async () => {
 afterAll(() => rm(out, { recursive: true, force: true }));
 
 it('lists the checksum of every file', async () => {
-  expect((await run('sha256sum', '--check', 'SHA256SUMS')).trim().split('\n')).toHaveLength(4);
+  expect((await run('sha256sum', '--check', 'SHA256SUMS')).trim().split('\n')).toHaveLength(5);
 });
 
 it('signs the checksums, and ships the public key', async () => {

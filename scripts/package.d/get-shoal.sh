@@ -1,0 +1,67 @@
+#!/bin/sh
+# Downloads Shoal @VERSION@ from the address at which this release is published, verifies it, and runs its installer.
+#
+#   curl -fsSL ADDRESS/get-shoal.sh | sudo sh -s -- ADDRESS [OPTIONS OF install.sh]
+#
+# This script has the checksum of each archive, and runs nothing from one that differs. It is itself listed in SHA256SUMS.
+set -eu
+
+readonly VERSION='@VERSION@'
+readonly IS_SIGNED='@IS_SIGNED@'
+readonly CHECKSUMS='@CHECKSUMS@'
+
+die() { # CAUSE NEXT [EXIT-CODE]
+  printf 'error: %s\nnext: %s\n' "$1" "$2" >&2
+  exit "${3:-1}"
+}
+
+check_machine() {
+  [ "$(id -u)" = 0 ] || die 'the installer must run as root' 'pipe this script to: sudo sh -s -- ADDRESS'
+  case $(uname -sm) in
+    'Linux x86_64') platform=linux-x64 ;;
+    'Linux aarch64') platform=linux-arm64 ;;
+    *) die "Shoal does not run on $(uname -sm)" 'use Linux on x86-64 or arm64. The CLI has archives of its own' ;;
+  esac
+  for program in curl tar gzip sha256sum; do
+    command -v "$program" >/dev/null || die "$program is missing" 'install it, then run the same command again'
+  done
+}
+
+download() { # FILE
+  curl --fail --silent --show-error --location --retry 2 --connect-timeout 15 --speed-time 60 --output "$work/$1" "$address/$1" ||
+    die "cannot download $1" "check that the address is that of the folder with the files of Shoal $VERSION"
+}
+
+# sh reads this script from standard input, so the installer must not. It may ask for a token or a passphrase.
+run_installer() {
+  if (true </dev/tty) 2>/dev/null; then input=/dev/tty; else input=/dev/null; fi
+  INSTALL_SHOAL_ARCHIVE=$work/$archive sh "$work/release/install.sh" "$@" <"$input"
+}
+
+main() {
+  case ${1-} in
+    https://?* | http://?* | file:///?*) address=${1%/} && shift ;;
+    *) die 'the first argument must be the address of the release' 'curl -fsSL ADDRESS/get-shoal.sh | sudo sh -s -- ADDRESS' 2 ;;
+  esac
+  check_machine
+  archive=shoal-$VERSION-$platform.tar.gz
+  checksum=$(printf '%s\n' "$CHECKSUMS" | grep -F "  $archive") || die "this release has no archive for $platform" 'use another release'
+  # /tmp is often small.
+  work=$(mktemp -d /var/tmp/shoal-release.XXXXXX) || die 'cannot write to /var/tmp' 'free some disk space'
+  trap 'rm -rf "$work"' EXIT
+  trap 'exit 130' INT HUP TERM
+
+  echo "- download $archive"
+  download "$archive"
+  (cd "$work" && echo "$checksum" | sha256sum --check --status) ||
+    die "$archive does not match its checksum, so nothing was installed" 'run the same command again. If it fails again, do not trust that address'
+  # The installer checks the signature, and a new mesh pins its key.
+  if [ "$IS_SIGNED" = yes ]; then download SHA256SUMS && download SHA256SUMS.minisig; fi
+  mkdir "$work/release"
+  tar -xzf "$work/$archive" -C "$work/release" --strip-components 1 --no-same-owner ||
+    die "cannot unpack the release in $work" 'free some disk space, then run the same command again'
+  run_installer "$@"
+}
+
+# A download that breaks off runs nothing, because this is the last line.
+main "$@"
