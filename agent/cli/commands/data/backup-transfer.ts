@@ -147,5 +147,6 @@ async function uploadBackup(
   for (const each of backup.leftOut) session.warn(`the file has no data of ${leftOutText(each)}`);
   for (const { detail } of backup.notices ?? []) session.warn(detail);
   session.done(`uploaded ${file} as the ${backup.state} backup ${backup.id} of ${stack}`, backup);
+  if (session.options.quiet && !session.options.json) session.print(backup.id);
   session.suggest(`shoal restore ${stack} --backup ${backup.id}`);
 }
