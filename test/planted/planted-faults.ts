@@ -1,5 +1,7 @@
-import { globSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { guarantees } from '../evidence/guarantees.ts';
+import type { NamedTest } from '../evidence/named-test.ts';
 
 export const ROOT = join(import.meta.dirname, '../..');
 
@@ -11,6 +13,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   routing: ['traffic'],
   placement: ['workloads'],
   images: ['images'],
+  guarantee: [],
 };
 
 export interface PlantedFault {
@@ -19,16 +22,37 @@ export interface PlantedFault {
   readonly path: string;
   /** The folders of its subject's tests, and those of the modules that it changes, below each level. */
   readonly areas: readonly string[];
+  /** The only test that counts, if the fault breaks a guarantee. */
+  readonly check: NamedTest | undefined;
 }
 
-export function plantedFaults(): PlantedFault[] {
-  return globSync(join(import.meta.dirname, 'faults/*.patch'))
+export function plantedFaults(root = ROOT): PlantedFault[] {
+  return globSync(join(root, 'test/planted/faults/*.patch'))
     .sort()
     .map((path) => {
       const name = basename(path, '.patch');
       const modules = [...readFileSync(path, 'utf8').matchAll(/^\+\+\+ b\/agent\/([^/]+\/[^/]+)\//gm)].map(
         ([, folder = '']) => folder,
       );
-      return { name, path, areas: [...new Set([...(SUBJECTS[name.split('-')[0] ?? ''] ?? []), ...modules])] };
+      const areas = [...new Set([...(SUBJECTS[name.split('-')[0] ?? ''] ?? []), ...modules])];
+      return { name, path, areas, check: guarantees[name.replace('guarantee-', '')]?.check };
     });
+}
+
+export const RESULTS_PATH = 'test/planted/results.json';
+export const KINDS = ['scripted', 'mixed'] as const;
+export type Kind = (typeof KINDS)[number];
+
+/** What one kind of test has found. `caughtBy` is a test or a seed with its failure, and is absent if it has missed the fault. */
+export interface Result {
+  readonly commit: string;
+  readonly caughtBy?: string | undefined;
+}
+
+/** The last result of each kind of test, by the name of the fault. */
+export type Results = Record<string, Partial<Record<Kind, Result>>>;
+
+export function readResults(root: string): Results {
+  const path = join(root, RESULTS_PATH);
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
 }

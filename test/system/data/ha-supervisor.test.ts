@@ -57,7 +57,7 @@ describe.runIf(canRun)('the supervisor of a replica', () => {
     expect(() => supervisor('run postgres -c fsync=off')).toThrow('With fsync=off, a failover can lose commits');
   });
 
-  it('makes a single server the primary, with the patched Patroni, and can pin it', async () => {
+  it('makes a single server the primary, which acknowledges no commit without a standby, and can pin it', async () => {
     run('setpriv --reuid postgres --regid postgres --clear-groups initdb -N -U app');
     supervisor('run postgres -c max_connections=42 >log 2>&1 &');
     const query = (sql: string) => run(`psql -qAtX -h /run/postgresql -U app -c '${sql}' postgres`);
@@ -68,6 +68,10 @@ describe.runIf(canRun)('the supervisor of a replica', () => {
     expect(query('SHOW max_connections')).toBe('42');
     expect(run('cat /proc/[0-9]*/cmdline 2>&1 || true')).toContain('put_unless_deposed');
     expect(supervisor('position')).toMatch(/^[12] \d+$/);
+
+    await expect.poll(() => query('SHOW synchronous_standby_names')).toBe('*');
+    run("psql -X -h /run/postgresql -U app -c 'CREATE TABLE orders ()' postgres >commit.log 2>&1 &");
+    await expect.poll(() => query('SELECT wait_event FROM pg_stat_activity')).toContain('SyncRep');
 
     supervisor('pin');
     await expect.poll(() => JSON.parse(run('curl -s localhost:8008/config'))).toMatchObject({ pause: true });

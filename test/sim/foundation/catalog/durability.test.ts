@@ -20,6 +20,14 @@ const victims = {
 /** A file whose content the containers need in order to start. */
 const files = [{ path: '/etc/app.conf', content: 'port = 80' }];
 
+it.each([1, 2, 3])('has a change on two disks at the moment that h%i confirms it', (via) =>
+  onMesh({ hosts: 3, latencyMs: 2 }, async (mesh) => {
+    const countCopies = () => mesh.hosts.filter(({ disk }) => disk.catalog.includes('catalog/clusters/edge ')).length;
+    const confirmed = mesh.begin(via, { kind: 'cluster.put', cluster: 'edge', selector: [] }).then(countCopies);
+    expect(await mesh.settle(confirmed)).toBeGreaterThanOrEqual(2);
+  }),
+);
+
 describe('an accepted deploy survives the loss of any one agent right after the response', () => {
   for (const hosts of [2, 3, 5]) {
     for (const [who, victimOf] of Object.entries(victims)) {

@@ -14,7 +14,7 @@ import {
 const three = { hosts: 3, latencyMs: 2 };
 const others = (mesh: MemoryMesh, number: number) => mesh.hosts.filter((host) => host.number !== number);
 const startedAt = (mesh: MemoryMesh): string[] =>
-  mesh.hosts.flatMap(({ engine }) => engine.containers.map((c) => `${c.engineId} ${c.startedAt}`)).sort();
+  mesh.hosts.flatMap(({ engine }) => engine.containers.map((c) => `${c.engineId} ${c.state} ${c.startedAt}`)).sort();
 
 describe('an agent that restarts', () => {
   it('recovers its containers, and no other host replaces them in the meantime', async () => {

@@ -48,13 +48,20 @@ it('copies the volumes of a main container and a sidecar at one instant, and the
     const before = reported(mesh);
     expect(before).toMatchObject([{ ready: true, roles: [{ name: 'primary' }] }]);
     const states = new Set<string>();
+    const writesMs: number[] = [];
     mesh.clock.every(20, () => {
       states.add(JSON.stringify(reported(mesh)));
       for (const { state, volumes = {} } of host.engine.containers)
         if (state === 'running')
-          for (const name of Object.values(volumes)) filesOf(name)?.set('at', `${mesh.clock.nowMs()}`);
+          for (const name of Object.values(volumes)) {
+            filesOf(name)?.set('at', `${mesh.clock.nowMs()}`);
+            writesMs.push(mesh.clock.nowMs());
+          }
     });
     const copy = await mesh.settle(take(host, ['data', 'log']));
+    // The fake reads a volume at once. A real pass takes the whole pause, so nothing may write meanwhile.
+    const takenMs = Date.parse(copy.takenAt);
+    expect(writesMs.filter((atMs) => atMs > takenMs && atMs < takenMs + copy.pausedMs)).toEqual([]);
     const [first, second] = copy.volumes.map(({ dockerName }) => Number(filesOf(dockerName)?.get('at')));
     expect(first).toBe(second);
     expect(Date.parse(copy.takenAt) - (first ?? 0)).toBeLessThanOrEqual(20);

@@ -289,6 +289,19 @@ describe('users during a rollout', () => {
     });
   });
 
+  it.each([2, 7])('keep a scale to %i if they then abort it', async (replicas) => {
+    await onMesh(five, async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 4));
+      const id = await begin(mesh, 1, upgradeOf(4, { rollout: { batch: 1 } }));
+      await mesh.advance(3_000);
+      await mesh.run(2, { kind: 'app.scale', stack: 'team', app: 'web', cluster: 'default', replicas });
+      await act(mesh, 3, 'abort');
+      await mesh.finished(1, id);
+      await settledAt(mesh, 'web', replicas);
+      expect(versions(mesh)).toEqual(all(replicas, 'v1'));
+    });
+  });
+
   it('can scale the app', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));

@@ -118,6 +118,26 @@ it('deletes an image two hours after it becomes unreferenced, regardless of its 
   expect(await sweep()).toEqual(['manifests/team/app/2', 'tags/team/app/v1']);
 });
 
+it('keeps the image of every container of a version, also after their tags have moved', async () => {
+  const { world, clock, sweep } = collecting(Date.parse('2030-03-01T00:00:00Z'));
+  for (const number of [1, 2, 3, 4, 5])
+    world.do({ kind: 'image.push', repository: 'team/app', manifest: factsOf(number), tag: 'v1' });
+  world.do({ kind: 'app.put', stack: 'web', app: 'shop' });
+  const image = 'team/app:v1';
+  const pinned = (number: number) => `team/app@${digestOf(number)}`;
+  world.do({
+    kind: 'version.create',
+    stack: 'web',
+    app: 'shop',
+    spec: { image, sidecars: [{ name: 'side', image }], initContainers: [{ name: 'first', image }] },
+    resolvedImage: pinned(1),
+    extraImages: { side: pinned(2), first: pinned(3) },
+  });
+  await sweep();
+  await clock.advance(3 * HOUR_MS);
+  expect(await sweep()).toEqual([...[1, 2, 3, 5].map((number) => `manifests/team/app/${number}`), 'tags/team/app/v1']);
+});
+
 it('retention deletes the signatures of deleted images and keeps those of the others', async () => {
   const { world, clock, sweep } = collecting(Date.parse('2030-03-01T00:00:00Z'));
   const retention = { keepLast: 1 };
