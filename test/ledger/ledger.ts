@@ -8,7 +8,7 @@ const REAL_HOST_LEVELS = ['browser', 'cluster', 'apps', 'upgrade', 'vm'];
 const HAS_LONG_TESTS = /@module-tag long|tags:.*'long'|SHOAL_TEST_LONG/;
 
 /** One run of a test file, with its long tests. */
-interface FileRun {
+export interface FileRun {
   readonly commit: string;
   /** In UTC, such as `2027-01-04`. */
   readonly day: string;
@@ -56,4 +56,9 @@ export function writeLedger(root: string, ledger: Ledger): void {
   const path = join(root, LEDGER_PATH);
   writeFileSync(`${path}.new`, `{\n${lines.join(',\n')}\n}\n`);
   renameSync(`${path}.new`, path);
+}
+
+/** Returns an entry after a run. */
+export function withRun({ failed: _, ...kept }: Entry, run: FileRun, hasPassed: boolean): Entry {
+  return hasPassed ? { ...kept, passed: run } : { ...kept, failed: run };
 }

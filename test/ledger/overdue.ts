@@ -7,6 +7,7 @@
 // In each group, the oldest pass comes first. Of files that are equally old, those about data and rights come first, and those that
 // need the whole machine last. A file that has run at this commit is not due.
 
+import { canBreak } from './can-break.ts';
 import type { Entry, Ledger } from './ledger.ts';
 
 const DATA_AND_RIGHTS = /\/(data|storage|tenancy)\/|\/(access|hostile)\b/;
@@ -15,18 +16,11 @@ const HEAVY = /^test\/(apps|upgrade|vm)\//;
 /** Returns the paths that have changed since a commit, or undefined if the repository does not have that commit. */
 export type ChangesSince = (commit: string) => readonly string[] | undefined;
 
-/** Returns the folders whose changes can break a file, such as `agent/data/` for `test/cluster/data/forks.test.ts`. */
-function foldersOf(file: string): string[] {
-  const [, level, area, ...rest] = file.split('/');
-  if (rest.length === 0) return ['agent/', `test/${level}/`];
-  return [`agent/${area}/`, `test/${level}/${area}/`, ...(level === 'browser' ? ['console/'] : [])];
-}
-
 function groupOf(file: string, { passed, failed }: Entry, changesSince: ChangesSince): number {
   if (failed !== undefined) return 1;
   const changed = passed && changesSince(passed.commit);
   if (changed === undefined) return 2;
-  return changed.some((path) => foldersOf(file).some((folder) => path.startsWith(folder))) ? 2 : 3;
+  return changed.some((path) => canBreak(path, file)) ? 2 : 3;
 }
 
 function subjectRankOf(file: string): number {

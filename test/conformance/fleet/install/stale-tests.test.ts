@@ -1,42 +1,17 @@
 /** Tests `scripts/test --stale` in a small repository with a stand-in for the runner, because the real files take hours. */
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { beforeEach, expect, it } from 'vitest';
 import { LEDGER_PATH, readLedger, writeLedger } from '../../../ledger/ledger.ts';
+import { ALERTS, SmallRepository, VOLUMES, ZONES } from './small-repository.ts';
 
-const MAIN = join(import.meta.dirname, '../../../ledger/main.ts');
-/** Each test file contains the status of its one test. */
-const RUNNER = `#!/bin/sh
-status=$(cat "$2")
-[ "$status" != hangs ] || { touch ../started; exec sleep 600; }
-echo '{"testResults":[{"assertionResults":[{"title":"works","fullName":"it works","status":"'$status'"}]}]}' >"$SHOAL_TEST_REPORT"
-[ "$status" != failed ]
-`;
-const ALERTS = 'test/cluster/health/alerts.test.ts';
-const VOLUMES = 'test/cluster/storage/volumes.test.ts';
-const ZONES = 'test/cluster/traffic/zones.test.ts';
+const MAIN = join(import.meta.dirname, '../../../ledger/stale.ts');
 
+let repository: SmallRepository;
 let root: string;
-const git = (...args: string[]) =>
-  execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@test', ...args], { cwd: root, encoding: 'utf8' });
-
-function write(files: Record<string, string>): void {
-  for (const [path, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, path)), { recursive: true });
-    writeFileSync(join(root, path), content, { mode: 0o755 });
-  }
-}
-
-function commit(files: Record<string, string>): string {
-  write(files);
-  git('add', '.');
-  git('commit', '--quiet', '--message', 'Change');
-  return git('rev-parse', '--short=9', 'HEAD').trim();
-}
 
 function start() {
   const child = spawn(process.execPath, [MAIN, '10'], { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
@@ -49,16 +24,14 @@ function start() {
 }
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'shoal-stale-'));
-  git('init', '--quiet');
-  const tests = { [ALERTS]: 'passed', [VOLUMES]: 'passed', [ZONES]: 'passed', 'test/unit/fast.test.ts': 'passed' };
-  write({ ...tests, '.gitignore': '.cache', 'scripts/test': RUNNER, [LEDGER_PATH]: '{}' });
-  return () => rmSync(root, { recursive: true });
+  repository = new SmallRepository();
+  root = repository.root;
+  return () => repository.remove();
 });
 
 it('tests the last commit, begins with data, and runs each file once for a commit', async () => {
-  const head = commit({});
-  write({ [ZONES]: 'failed' });
+  const head = repository.commit({});
+  repository.write({ [ZONES]: 'failed' });
   expect(await start().ended).toMatchObject({ exitCode: 0, files: [VOLUMES, ALERTS, ZONES] });
   expect(readLedger(root)[ZONES]).toEqual({
     passed: { commit: head, day: expect.stringMatching(/^\d{4}-\d\d-\d\d$/), seconds: expect.any(Number) },
@@ -67,22 +40,22 @@ it('tests the last commit, begins with data, and runs each file once for a commi
 });
 
 it('runs a failed file first, and then those whose area has changed', async () => {
-  commit({ [ALERTS]: 'failed' });
+  repository.commit({ [ALERTS]: 'failed' });
   expect(await start().ended).toMatchObject({ exitCode: 1, output: expect.stringContaining('failed: it works') });
-  commit({ [ALERTS]: 'passed', 'agent/traffic/dns.ts': '' });
+  repository.commit({ [ALERTS]: 'passed', 'agent/traffic/dns.ts': '' });
   expect(await start().ended).toMatchObject({ exitCode: 0, files: [ALERTS, ZONES, VOLUMES] });
   expect(readLedger(root)[ALERTS]).toEqual({ passed: expect.anything() });
 });
 
 it('does not start a file that took longer than the time that is left', async () => {
   writeLedger(root, { [VOLUMES]: { passed: { commit: 'unknown', day: '2020-01-01', seconds: 601 } } });
-  commit({});
+  repository.commit({});
   expect((await start().ended).files).toEqual([ALERTS, ZONES]);
 });
 
 it('fails a file with a skipped test, unless the ledger says why it cannot run', async () => {
   writeLedger(root, { [ZONES]: { cannotRun: { works: 'It needs a GPU' } } });
-  commit({ [ALERTS]: 'skipped', [VOLUMES]: 'todo', [ZONES]: 'skipped' });
+  repository.commit({ [ALERTS]: 'skipped', [VOLUMES]: 'todo', [ZONES]: 'skipped' });
   expect((await start().ended).exitCode).toBe(1);
   expect(readLedger(root)).toEqual({
     [ALERTS]: { failed: expect.anything() },
@@ -92,7 +65,7 @@ it('fails a file with a skipped test, unless the ledger says why it cannot run',
 });
 
 it('keeps the results so far when it is interrupted', async () => {
-  commit({ [ALERTS]: 'hangs' });
+  repository.commit({ [ALERTS]: 'hangs' });
   const { child, ended } = start();
   await expect.poll(() => existsSync(join(root, '.cache/stale/started'))).toBe(true);
   child.kill('SIGINT');
