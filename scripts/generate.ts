@@ -4,6 +4,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { benchmarkPage } from './generate/benchmark-page.ts';
+import { featureLabels } from './generate/feature-labels.ts';
+import { guaranteePages } from './generate/guarantee-pages.ts';
 import { lists } from './generate/lists.ts';
 import { programs } from './generate/programs.ts';
 import { protobuf } from './generate/protobuf.ts';
@@ -19,6 +21,8 @@ const generators: readonly ((root: string) => Promise<readonly Generated[]>)[] =
   lists,
   programs,
   benchmarkPage,
+  featureLabels,
+  guaranteePages,
   // These load the agent, which imports the files that are generated above.
   async (root) => (await import('./generate/openapi.ts')).openApi(root),
   async () => (await import('./generate/cli-reference.ts')).cliReference(),

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { markOf } from './mark-labels.ts';
 
 const NAME_WIDTH = 12;
 
@@ -94,14 +95,12 @@ export const subcommandTerm = (command: Command): string =>
     }),
   ].join(' ');
 
+const summaryLine = ([name, text]: readonly [string, string]) => `  ${name.padEnd(NAME_WIDTH)}${text}${markOf(name)}`;
+
 /** Lists the top-level commands by task, one on each line. */
 export const commandList = (): string =>
   Object.entries(TASKS)
-    .map(([task, summaries]) =>
-      [`${task}:`, ...Object.entries(summaries).map(([name, text]) => `  ${name.padEnd(NAME_WIDTH)}${text}`)].join(
-        '\n',
-      ),
-    )
+    .map(([task, summaries]) => [`${task}:`, ...Object.entries(summaries).map(summaryLine)].join('\n'))
     .join('\n\n');
 
 /** Returns the top-level help. The examples come last, where they stay visible in a small terminal. */

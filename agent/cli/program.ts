@@ -8,6 +8,7 @@ import { option, repeatable } from './flags/option.ts';
 import { refuseRepeatedFlags } from './flags/repeated-flags.ts';
 import { commandList, shortHelp, subcommandTerm, visibleCommands } from './help.ts';
 import type { Io } from './io.ts';
+import { markLabels } from './mark-labels.ts';
 import { parseDuration } from './parse/values.ts';
 
 type HelpTable = readonly (readonly [name: string, description: string])[];
@@ -34,6 +35,11 @@ export const EXIT_CODES: HelpTable = [
   [`${exitCodes.unsupportedFormat}`, 'Data of an unsupported version of Shoal'],
   [`${exitCodes.differs}`, 'The mesh differs from the files of a dry run of shoal apply'],
   [`${exitCodes.interrupted}`, 'Interrupted; the operation continues'],
+];
+
+const LABELS: HelpTable = [
+  ['beta', 'Tested on real hosts, but less than a stable feature'],
+  ['experimental', 'Tested only against imitations'],
 ];
 
 const helpSection = (title: string, rows: HelpTable): string =>
@@ -97,6 +103,7 @@ export async function buildProgram(
   for (const { parent, add } of commandModules)
     if (parent !== undefined) add(parent === '' ? program : subcommandOf(program, parent), handle);
   addTeamFlags(program);
+  markLabels(program);
   addVerbAliases(program);
   addHelp(program, io.out);
   refuseRepeatedFlags(program);
@@ -142,6 +149,7 @@ function fullHelp(program: Command): string {
     ),
     helpSection('Environment variables', ENVIRONMENT_VARIABLES),
     helpSection('Exit codes', EXIT_CODES),
+    helpSection('Labels', LABELS),
     '',
   ].join('\n');
 }

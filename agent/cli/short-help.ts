@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type Command, Help } from 'commander';
+import { markOf } from './mark-labels.ts';
 
 /** What `--help` shows of a command with many flags. */
 export interface ShortHelp {
@@ -34,7 +35,7 @@ function shortText(command: Command, { examples, flags }: ShortHelp, helper: Hel
   const rows = Object.entries(flags).map(([name, summary]) => {
     const flag = command.options.find(({ long }) => long === `--${name}`);
     assert(flag, `${pathOf(command)} has no --${name}`);
-    return { term: flag.flags, summary };
+    return { term: flag.flags, summary: summary + markOf(`${pathOf(command).replace('shoal ', '')} ${flag.long}`) };
   });
   const width = Math.max(...rows.map(({ term }) => term.length)) + 2;
   return `Usage: ${pathOf(command)} ${command.usage()}

@@ -5,6 +5,8 @@ import { Icon, type IconName } from './icon.tsx';
 
 interface PanelProps {
   readonly title: string;
+  /** Follows the title, as a `FeatureLabel` does. */
+  readonly badge?: ComponentChildren;
   readonly actions?: ComponentChildren;
   /** Removes the padding, so that a table or list reaches the edges. */
   readonly isFlush?: boolean;
@@ -12,11 +14,12 @@ interface PanelProps {
 }
 
 /** A section of a screen, with a heading. */
-export function Panel({ title, actions, isFlush, children }: PanelProps) {
+export function Panel({ title, badge, actions, isFlush, children }: PanelProps) {
   return (
     <section class="panel" aria-label={title}>
       <header>
         <h2>{title}</h2>
+        {badge}
         {actions}
       </header>
       {isFlush ? children : <div class="panel-body">{children}</div>}

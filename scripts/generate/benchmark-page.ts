@@ -4,6 +4,7 @@ import { renderChart } from '../bench/lib/page/render-chart.ts';
 import { renderTable } from '../bench/lib/page/render-table.ts';
 import { type Figures, type Row, type RowId, tables } from '../bench/lib/page/rows.ts';
 import type { Generated } from '../generate.ts';
+import { withBlocks } from './markdown.ts';
 
 const PAGE = 'docs/benchmarks.md';
 export const FIGURES = 'scripts/bench/figures.json';
@@ -16,12 +17,8 @@ export async function benchmarkPage(root: string): Promise<readonly Generated[]>
       const figure = figures[id as RowId];
       return figure ? { ...row, ...figure } : [];
     });
-  let page = await readFile(join(root, PAGE), 'utf8');
-  for (const [name, { other, rows }] of Object.entries(tables)) {
-    const table = new RegExp(`(?<=<!-- generated: ${name} -->\\n)(?:\\|.*\\n)*`);
-    if (!table.test(page)) throw new Error(`${PAGE} has no place for the table "${name}"`);
-    page = page.replace(table, () => renderTable(other, measured(rows)));
-  }
+  const blocks = Object.entries(tables).map(([name, { other, rows }]) => [name, renderTable(other, measured(rows))]);
+  const page = withBlocks(PAGE, await readFile(join(root, PAGE), 'utf8'), Object.fromEntries(blocks));
   const ofSwarm = renderChart('Time against Docker Swarm, with an overlay network', measured(tables.swarm.rows));
   const ofTools = renderChart('Time against tools that do one part of the job', measured(tables.tools.rows));
   return [

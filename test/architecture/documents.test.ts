@@ -2,6 +2,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { FIRST_COMMAND, shortHelp } from '../../agent/cli/help.ts';
+import { anchorOf } from '../../scripts/generate/markdown.ts';
 import { root } from './import-graph.ts';
 
 const documents = globSync(['*.md', '{agent,console,docs,protocol,scripts,test}/**/*.md'], { cwd: root });
@@ -17,12 +18,7 @@ function relativeLinksOf(file: string): string[] {
 
 /** Lists the anchors that GitHub generates for a document's headings. */
 function anchorsOf(file: string): string[] {
-  return [...withoutCodeBlocks(read(file)).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  );
+  return [...withoutCodeBlocks(read(file)).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => anchorOf(heading));
 }
 
 function isResolvable(file: string, link: string): boolean {

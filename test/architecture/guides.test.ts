@@ -16,7 +16,7 @@ const MAX_GUIDES = 39;
 const MAX_WORDS = 45_000;
 
 /** Decision records describe the past, so they may name commands and pages that are gone. */
-const documents = globSync(['README.md', 'docs/**/*.md'], { cwd: root }).filter(
+const documents = globSync(['README.md', 'CHANGELOG.md', 'docs/**/*.md'], { cwd: root }).filter(
   (file) => !file.startsWith('docs/decisions/'),
 );
 const guides = documents.filter((file) => /^docs\/(?!reference\/|grafana\/).+\//.test(file));

@@ -32,6 +32,14 @@ export function commandLines(): string {
   return lines.sort().join('\n');
 }
 
+/** Lists the path of each command and of each of its long flags, such as `host pool set` and `deploy --gpus`. */
+export function commandPaths(parent = program, prefix = ''): string[] {
+  return parent.commands.flatMap((command) => {
+    const path = `${prefix}${command.name()}`;
+    return [path, ...command.options.map(({ long }) => `${path} ${long}`), ...commandPaths(command, `${path} `)];
+  });
+}
+
 function commandAt([word, ...rest]: readonly string[], parent: Command): Command | undefined {
   // Commander has no getter for the default subcommand.
   const name = word ?? Reflect.get(parent, '_defaultCommandName');

@@ -1,7 +1,3 @@
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import Provider from 'oidc-provider';
 import { TOTP } from 'otpauth';
 import type { Page } from 'playwright-core';
 import ssh2 from 'ssh2';
@@ -14,6 +10,7 @@ import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import { brokenRules, chooseInUserMenu, editorText, openBrowser, openPage, openTab } from '../../framework/browser.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { publicImagesOf } from '../../framework/model-world.ts';
+import { startOidcProvider } from '../../framework/oidc-provider.ts';
 import { deployOf } from '../../sim/framework/agent-scenario.ts';
 
 const ANN = 'ann@example.com';
@@ -36,28 +33,6 @@ async function submit(fields: Record<string, string>, button: string): Promise<v
   await click(button);
 }
 
-/** Starts a provider that signs `account` in without asking. */
-async function startProvider(): Promise<void> {
-  const server = createServer().listen(0, '127.0.0.1');
-  cleanup.defer(() => server.close().closeAllConnections());
-  await once(server, 'listening');
-  issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const provider = new Provider(issuer, {
-    clients: [{ client_id: 'shoal', client_secret: 'client-secret', redirect_uris: [`${url}/`] }],
-    claims: { email: ['email', 'email_verified'] },
-    pkce: { required: () => true },
-    features: { devInteractions: { enabled: false } },
-    findAccount: (_context, accountId) => ({ accountId, claims: () => account }),
-  });
-  server.on('request', async (request, response) => {
-    if (!request.url?.startsWith('/interaction/')) return provider.callback()(request, response);
-    const login = { accountId: account.sub };
-    const grant = new provider.Grant({ ...login, clientId: 'shoal' });
-    grant.addOIDCScope('openid email');
-    return provider.interactionFinished(request, response, { login, consent: { grantId: await grant.save() } });
-  });
-}
-
 beforeAll(async () => {
   mesh = await MemoryMesh.start({ hosts: 1 });
   cleanup.defer(() => mesh.stop());
@@ -66,7 +41,7 @@ beforeAll(async () => {
   const api = await createApi({ platform: mesh.host(1).platform, log: silentLog, console: await listConsoleFiles() });
   cleanup.defer(() => api.close());
   url = await api.listen({ port: 0, host: '127.0.0.1' });
-  await startProvider();
+  ({ issuer } = cleanup.use(await startOidcProvider(`${url}/`, () => account)));
   ({ page, errors } = await openPage(cleanup.use(await openBrowser())));
 });
 

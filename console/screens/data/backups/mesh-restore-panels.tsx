@@ -4,6 +4,7 @@ import { refresh, useItem } from '../../../store/resource.ts';
 import { meshRestoreText as text } from '../../../text/mesh-restore-text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { openDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
 import { timeOf } from './display.tsx';
 import { RestoreReportPanel } from './restore-report-panel.tsx';
@@ -37,6 +38,7 @@ function RestorePanel({ status }: { readonly status: RestoreStatus }) {
   return (
     <Panel
       title={text('restore')}
+      badge={<FeatureLabel of="mesh-restore" />}
       actions={
         isWaiting && (
           <button type="button" onClick={() => openDialog(FinishDialog)}>

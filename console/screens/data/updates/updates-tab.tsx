@@ -10,6 +10,7 @@ import { t } from '../../../text/text.ts';
 import { updateText as text } from '../../../text/update-text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { MessageText } from '../../../ui/message-text.tsx';
 import { Notices } from '../../../ui/notices.tsx';
 import { Empty, Facts, Panel } from '../../../ui/panel.tsx';
@@ -152,7 +153,7 @@ function SettingsPanel({ updates }: Props) {
     </DialogButton>
   );
   return (
-    <Panel title={text('automatic')} actions={edit}>
+    <Panel title={text('automatic')} badge={<FeatureLabel of="updates" />} actions={edit}>
       <p class="muted">{text('purpose')}</p>
       <Facts
         facts={[

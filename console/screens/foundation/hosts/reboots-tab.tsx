@@ -9,6 +9,7 @@ import { rebootText as text } from '../../../text/reboot-text.ts';
 import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Panel } from '../../../ui/panel.tsx';
 import type { Column } from '../../../ui/table.tsx';
@@ -22,6 +23,7 @@ export function RebootsTab() {
     <>
       <Panel
         title={t('kind.reboot')}
+        badge={<FeatureLabel of="reboots" />}
         actions={
           <IfAllowed permission="reboot.start">
             <button type="button" onClick={() => openDialog(() => <RebootDialog />)}>

@@ -9,6 +9,7 @@ import { goTo } from '../../../store/router.ts';
 import { upgradeText as text } from '../../../text/upgrade-text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
@@ -54,7 +55,7 @@ function Releases({ pinned }: Pinned) {
   );
   return (
     <div class="column">
-      <Panel title={text('releases')} isFlush>
+      <Panel title={text('releases')} badge={<FeatureLabel of="mesh-upgrades" />} isFlush>
         <ResourceView of={archives}>
           {(items) =>
             items.length === 0 ? (

@@ -25,6 +25,7 @@ interface ResourcePanelProps<K extends ResourceKind = ResourceKind> {
   readonly kind: K;
   /** Reloads at this interval, for a status that has no change notifications. */
   readonly pollMs?: number;
+  readonly badge?: ComponentChildren;
   readonly controls?: Controls;
   /** Renders handmade buttons for an item. */
   buttons?(item: TypeOf<K, 'item'>): ComponentChildren;
@@ -45,7 +46,7 @@ export function ResourcePanel<K extends ResourceKind>(props: ResourcePanelProps<
   );
 }
 
-function Setting({ kind, item, controls, buttons }: ResourcePanelProps & { readonly item: Item | undefined }) {
+function Setting({ kind, item, badge, controls, buttons }: ResourcePanelProps & { readonly item: Item | undefined }) {
   const setUp = can(actionOf(kind, 'put')) && (
     <DialogButton label={textOf(kind, commonTexts.setUp)}>
       <EditDialog kind={kind} controls={controls} />
@@ -58,7 +59,7 @@ function Setting({ kind, item, controls, buttons }: ResourcePanelProps & { reado
     </>
   );
   return (
-    <Panel title={titleOf(kind)} isFlush={item !== undefined} actions={actions ?? setUp}>
+    <Panel title={titleOf(kind)} badge={badge} isFlush={item !== undefined} actions={actions ?? setUp}>
       {item === undefined ? (
         <p>
           <MessageText of={{ detail: textOf(kind, kind.purpose) }} />
@@ -71,7 +72,13 @@ function Setting({ kind, item, controls, buttons }: ResourcePanelProps & { reado
 }
 
 /** Lists items. If they have details, it shows those of the one that the URL selects. */
-function Collection({ kind, items, controls, buttons }: ResourcePanelProps & { readonly items: readonly Item[] }) {
+function Collection({
+  kind,
+  items,
+  badge,
+  controls,
+  buttons,
+}: ResourcePanelProps & { readonly items: readonly Item[] }) {
   const { parts, query } = route.value;
   const chosen = kind.tables && (items.find((item) => pathOf(item) === query.get(kind.name)) ?? items[0]);
   const linkOf = (item: Item) => linkTo(parts, { ...Object.fromEntries(query), [kind.name]: pathOf(item) });
@@ -112,7 +119,7 @@ function Collection({ kind, items, controls, buttons }: ResourcePanelProps & { r
   );
   return (
     <>
-      <Panel title={titleOf(kind)} isFlush actions={add}>
+      <Panel title={titleOf(kind)} badge={badge} isFlush actions={add}>
         {items.length === 0 ? (
           <Empty title={textOf(kind, commonTexts.none)}>
             <MessageText of={{ detail: textOf(kind, kind.purpose) }} />

@@ -6,6 +6,7 @@ import { setQuery } from '../../../store/router.ts';
 import { dnsText as text } from '../../../text/dns-text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import type { ControlProps } from '../resources/field-controls.tsx';
 import { ResourcePanel } from '../resources/resource-panel.tsx';
@@ -15,6 +16,12 @@ import { DialogButton } from '../users/parts.tsx';
 export const DnsPanel = () => (
   <ResourcePanel
     kind={dnsZones}
+    badge={
+      <span class="row feature-label">
+        <FeatureLabel of="public-dns" />
+        <FeatureLabel of="cloudflare" subject="Cloudflare" />
+      </span>
+    }
     controls={{ nameServerHosts: NameServerFields }}
     buttons={({ name }) => (
       <DialogButton label={text('check')}>

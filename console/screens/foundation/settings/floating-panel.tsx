@@ -13,6 +13,7 @@ import { floatingText } from '../../../text/floating-text.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { EditAndDelete } from '../../../ui/edit-and-delete.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { MessageText } from '../../../ui/message-text.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
@@ -44,7 +45,7 @@ export function FloatingPanel() {
     <ResourceView of={useItem('getFloatingAddresses', { topics: ['hosts'], pollMs: POLL_MS })}>
       {({ range, items }) =>
         (range !== undefined || items.length > 0) && (
-          <Panel title={floatingText('title')} isFlush actions={take}>
+          <Panel title={floatingText('title')} badge={<FeatureLabel of="floating" />} isFlush actions={take}>
             {items.length === 0 ? (
               <Empty title={floatingText('none')} />
             ) : (

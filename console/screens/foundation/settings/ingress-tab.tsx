@@ -7,6 +7,7 @@ import { canReadMesh } from '../../../store/permissions.ts';
 import { useItem } from '../../../store/resource.ts';
 import { routeText } from '../../../text/route-text.ts';
 import { t } from '../../../text/text.ts';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { MessageText } from '../../../ui/message-text.tsx';
 import { Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
@@ -64,7 +65,7 @@ export function IngressTab() {
 /** Shows the range of floating addresses, and those that are taken. */
 export const FloatingTab = () => (
   <div class="column">
-    <ResourcePanel kind={floatingRange} controls={rangeControls} />
+    <ResourcePanel kind={floatingRange} badge={<FeatureLabel of="floating" />} controls={rangeControls} />
     <FloatingPanel />
   </div>
 );

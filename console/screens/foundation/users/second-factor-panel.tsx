@@ -3,6 +3,7 @@ import type { SecondFactorStatus } from '../../../../protocol/schemas/foundation
 import { call } from '../../../api/client.ts';
 import { userText } from '../../../text/user-text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { Panel } from '../../../ui/panel.tsx';
 import { CodeField } from './code-field.tsx';
 import { DialogButton } from './parts.tsx';
@@ -33,7 +34,7 @@ export function SecondFactorPanel({ isEnabled, isRequired, recoveryCodesLeft: co
     </DialogButton>
   );
   return (
-    <Panel title={userText('secondFactor')} actions={actions}>
+    <Panel title={userText('secondFactor')} badge={<FeatureLabel of="second-factor" />} actions={actions}>
       <p>{userText(isEnabled ? 'factorOn' : 'factorOff', { count })}</p>
     </Panel>
   );

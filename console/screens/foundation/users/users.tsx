@@ -10,6 +10,7 @@ import { userText } from '../../../text/user-text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { ActionDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
@@ -30,7 +31,11 @@ export function UsersScreen() {
         {canReadMesh() && (
           <div class="grid is-even">
             <ResourcePanel kind={signInPolicy} />
-            <ResourcePanel kind={oidcProvider} controls={{ issuer: IssuerField }} />
+            <ResourcePanel
+              kind={oidcProvider}
+              badge={<FeatureLabel of="single-sign-on" />}
+              controls={{ issuer: IssuerField }}
+            />
           </div>
         )}
       </div>

@@ -9,6 +9,7 @@ import { goTo } from '../../../store/router.ts';
 import { storageText } from '../../../text/storage-text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { ActionDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { MessageText } from '../../../ui/message-text.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
@@ -29,7 +30,7 @@ export function BucketPanel() {
     );
   return (
     <>
-      <ResourcePanel kind={imageBucket} buttons={verify} />
+      <ResourcePanel kind={imageBucket} badge={<FeatureLabel of="image-bucket" />} buttons={verify} />
       <ResourceView of={storage}>{({ bucket }) => bucket && <Contents status={bucket} />}</ResourceView>
     </>
   );

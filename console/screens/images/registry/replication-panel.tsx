@@ -8,6 +8,7 @@ import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { MessageText } from '../../../ui/message-text.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
@@ -23,7 +24,11 @@ interface ReplicationProps {
 
 /** Shows the registry to which a repository is copied, with its progress and failures. */
 export const ReplicationPanel = ({ repository, replication }: ReplicationProps) => (
-  <Panel title={storageText('replication')} actions={<Actions repository={repository} replication={replication} />}>
+  <Panel
+    title={storageText('replication')}
+    badge={<FeatureLabel of="image-replication" />}
+    actions={<Actions repository={repository} replication={replication} />}
+  >
     {replication === undefined ? (
       <p class="muted">{storageText('replicationOff')}</p>
     ) : (

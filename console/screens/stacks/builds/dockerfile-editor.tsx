@@ -4,6 +4,7 @@ import { problemOf } from '../../../api/problem.ts';
 import { buildText } from '../../../text/build-text.ts';
 import { t } from '../../../text/text.ts';
 import { CodeEditor } from '../../../ui/code-editor.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 
 interface DockerfileEditorProps {
@@ -59,6 +60,7 @@ export function DockerfileEditor({ generated, value, onText, label = 'Dockerfile
             {result.isBusy ? t('state.working') : buildText('showGenerated')}
           </button>
         )}
+        {!isEdited && <FeatureLabel of="generated-dockerfiles" />}
         {isEdited && (
           <button type="button" onClick={discard}>
             {buildText('discardEdits')}

@@ -8,6 +8,7 @@ import { goTo } from '../../../store/router.ts';
 import { fieldText } from '../../../text/field-text.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 import { PairRows } from '../../workloads/fields/common-rows.tsx';
 import { LineRows, ListField } from '../../workloads/fields/rows.tsx';
@@ -90,6 +91,7 @@ export function CreateDialog() {
       />
       {form.source === 'plugin' ? (
         <>
+          <FeatureLabel of="volume-plugins" />
           <DriverField value={form.driver} onChoice={(driver) => change({ driver })} />
           <PairRows
             label={t('volume.driverOptions')}
@@ -99,6 +101,7 @@ export function CreateDialog() {
         </>
       ) : form.source === 'nfs' ? (
         <>
+          <FeatureLabel of="nfs" />
           <LineRows
             isSingle
             format={hostAndPath}

@@ -3,6 +3,7 @@ import { SectionHead } from '../../../shell/section-head.tsx';
 import { can } from '../../../store/permissions.ts';
 import { t } from '../../../text/text.ts';
 import { openDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
@@ -47,5 +48,7 @@ export function VolumesScreen() {
 
 function PluginsPanel() {
   const { value: plugins = [] } = useVolumePlugins();
-  return plugins.length > 0 || can('volume-plugin.put') ? <ResourcePanel kind={volumePlugins} /> : null;
+  return plugins.length > 0 || can('volume-plugin.put') ? (
+    <ResourcePanel kind={volumePlugins} badge={<FeatureLabel of="volume-plugins" />} />
+  ) : null;
 }

@@ -8,6 +8,7 @@ import { fieldText } from '../../../text/field-text.ts';
 import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Labels } from '../../../ui/labels.tsx';
 import { Panel } from '../../../ui/panel.tsx';
@@ -35,7 +36,7 @@ export const AllowListButton = (props: Props) => (
 );
 
 export const AllowListPanel = (props: Props) => (
-  <Panel title={egressText('egress')} actions={<AllowListButton {...props} />}>
+  <Panel title={egressText('egress')} badge={<FeatureLabel of="egress" />} actions={<AllowListButton {...props} />}>
     <AllowList of={props.of} />
   </Panel>
 );

@@ -4,6 +4,7 @@ import { call } from '../../../api/client.ts';
 import { refresh } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 
 const kinds = ['standard', 'internal', 'macvlan'] as const;
@@ -46,6 +47,7 @@ export function NetworkDialog() {
         choices={kinds.map((value) => ({ value, label: t(`network.${value}`) }))}
         onChoice={(value) => setKind(kinds.find((one) => one === value) ?? 'standard')}
       />
+      {kind === 'macvlan' && <FeatureLabel of="macvlan" />}
       {kind === 'macvlan' && (
         <div class="form-grid">
           {(['parent', 'subnet', 'range', 'gateway'] as const).map((field) => (

@@ -10,6 +10,7 @@ import { refresh } from '../../../store/resource.ts';
 import { fieldText } from '../../../text/field-text.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 import { formOf, requestOf } from '../deploy/draft.ts';
 import { PolicyFields } from '../deploy/policy-fields.tsx';
@@ -130,6 +131,7 @@ export function AppSettings({ app }: { readonly app: App }) {
           onText={setIdle}
         />
       )}
+      {idle !== '' && <FeatureLabel of="sleep" />}
       <PolicyFields
         form={form}
         errors={new Map()}

@@ -12,6 +12,7 @@ import { refresh } from '../../../store/resource.ts';
 import { fieldText } from '../../../text/field-text.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { QuantityField, type Unit } from '../fields/quantity-field.tsx';
 import { LineRows, type RowColumn } from '../fields/rows.tsx';
@@ -82,6 +83,7 @@ export function AutoscaleDialog({
       canSubmit={invalid.length === 0 && form.max !== ''}
       onSubmit={onSubmit}
     >
+      <FeatureLabel of="autoscaling" />
       <div class="form-grid">
         {settings.map((setting) =>
           units[setting] ? (

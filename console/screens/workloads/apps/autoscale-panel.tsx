@@ -7,6 +7,7 @@ import { refresh, useItem } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
 import { EditAndDelete } from '../../../ui/edit-and-delete.tsx';
 import { EventList } from '../../../ui/event-list.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { MessageText } from '../../../ui/message-text.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
 import { Status } from '../../../ui/status.tsx';
@@ -53,6 +54,7 @@ export function AutoscalePanel({
   return (
     <Panel
       title={t('autoscale.title', { cluster })}
+      badge={<FeatureLabel of="autoscaling" />}
       actions={
         <EditAndDelete
           edits="autoscale.set"

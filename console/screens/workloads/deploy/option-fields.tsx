@@ -15,6 +15,7 @@ import { optionText } from '../../../text/option-text.ts';
 import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { Collapsible } from '../../../ui/collapsible.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 import { asChoices } from '../fields/common-rows.tsx';
 import { QuantityField } from '../fields/quantity-field.tsx';
@@ -114,7 +115,13 @@ export function OptionFields(props: FieldsProps) {
     const [format, ...columns] = tableOf(name) ?? [];
     const values = 'choices' in option ? option.choices : undefined;
     if (format !== undefined) return <LineRows {...field} format={format} columns={() => columns} />;
-    if (name === 'gpus') return <LineRows {...field} isSingle format={gpus} columns={gpuColumns} />;
+    if (name === 'gpus')
+      return (
+        <>
+          <LineRows {...field} isSingle format={gpus} columns={gpuColumns} />
+          {field.value !== '' && <FeatureLabel of="gpus" />}
+        </>
+      );
     if (name === 'securityOpt') return <LineRows {...field} format={securityOption} columns={securityColumns} />;
     if (kind === 'list') return <ListField {...field} suggestions={suggestions[name]} />;
     if (name === 'memorySwap') return <QuantityField {...field} unit="size" hint={fieldText('swapHint')} />;

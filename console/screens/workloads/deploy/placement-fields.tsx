@@ -5,6 +5,7 @@ import { fieldText } from '../../../text/field-text.ts';
 import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { Collapsible } from '../../../ui/collapsible.tsx';
+import { FeatureLabel } from '../../../ui/feature-label.tsx';
 import { ConstraintRows, useHostLabels } from '../fields/common-rows.tsx';
 import { LineRows } from '../fields/rows.tsx';
 import type { Form } from './draft.ts';
@@ -67,6 +68,7 @@ export function PlacementFields({ stack, ...props }: FieldsProps & { readonly st
           { value: '', label: t('deploy.priority.normal') },
           { value: 'batch', label: t('deploy.priority.batch') },
         ])}
+        {props.form.priority !== '' && <FeatureLabel of="priorities" />}
         <CheckField
           label={t('deploy.allowWorkers')}
           isChecked={props.form.allowWorkers === 'on'}

@@ -7,6 +7,7 @@ import { previewText } from '../../../../text/preview-text.ts';
 import { t } from '../../../../text/text.ts';
 import { CheckField } from '../../../../ui/check-field.tsx';
 import { ActionDialog } from '../../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../../ui/feature-label.tsx';
 import { MessageText } from '../../../../ui/message-text.tsx';
 import { Panel } from '../../../../ui/panel.tsx';
 import { ResourceView } from '../../../../ui/resource-view.tsx';
@@ -26,6 +27,7 @@ export function ForgePanel(params: Params) {
       {({ forge }) => (
         <Panel
           title={previewText('forge')}
+          badge={<FeatureLabel of="hosted-forges" subject="GitHub, GitLab" />}
           actions={
             <>
               <DialogButton permission="stack.deploy" label={previewText('register')}>

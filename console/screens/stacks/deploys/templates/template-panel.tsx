@@ -2,6 +2,7 @@ import type { InstalledTemplate } from '../../../../../protocol/schemas/stacks/t
 import { linkTo } from '../../../../store/link.ts';
 import { useList } from '../../../../store/resource.ts';
 import { templateText } from '../../../../text/template-text.ts';
+import { FeatureLabel } from '../../../../ui/feature-label.tsx';
 import { IfAllowed } from '../../../../ui/if-allowed.tsx';
 import { Panel } from '../../../../ui/panel.tsx';
 import { useSource } from '../source/use-stack-edits.ts';
@@ -33,7 +34,7 @@ function Installed({ stack, template }: { readonly stack: string; readonly templ
     </IfAllowed>
   );
   return (
-    <Panel title={templateText('template')} actions={actions}>
+    <Panel title={templateText('template')} badge={<FeatureLabel of="templates" />} actions={actions}>
       <p class="wrap">
         <code>{template.id}</code>{' '}
         {value && templateText(hasUpdate ? 'hasUpdate' : current ? 'isCurrent' : 'isUnlisted')}

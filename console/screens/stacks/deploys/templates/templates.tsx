@@ -11,6 +11,7 @@ import { route, setQuery } from '../../../../store/router.ts';
 import { templateText } from '../../../../text/template-text.ts';
 import { t } from '../../../../text/text.ts';
 import { ActionDialog } from '../../../../ui/dialog.tsx';
+import { FeatureLabel } from '../../../../ui/feature-label.tsx';
 import { IfAllowed } from '../../../../ui/if-allowed.tsx';
 import { Empty } from '../../../../ui/panel.tsx';
 import { ProblemBox } from '../../../../ui/problem-box.tsx';
@@ -109,6 +110,7 @@ export function TemplateGallery({ shownMax }: { readonly shownMax: number }) {
     <section class="column gallery" aria-label={templateText('templates')}>
       <div class="row spread">
         <h2 class="section-title">{templateText('templates')}</h2>
+        <FeatureLabel of="templates" />
         {filters}
       </div>
       <IfAllowed permission="template-library.put">
