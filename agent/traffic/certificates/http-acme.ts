@@ -6,6 +6,7 @@ import { anyAddress, type HttpOptions, sendOnce } from '../../foundation/access/
 import { backoffMs } from '../../foundation/lib/core/backoff.ts';
 import type { Acme, AcmeOrder, AcmeOutcome } from './acme.ts';
 import { generateKey, parseCertificate } from './pem.ts';
+import { loadX509 } from './x509-signer.ts';
 
 type Library = typeof import('acme-client');
 
@@ -32,6 +33,7 @@ export const httpAcme = (proxies: HttpOptions['proxies']): Acme => ({
   async order(order, cancelled): Promise<AcmeOutcome> {
     const timeoutMs = order.publishTxt ? DNS_ORDER_TIMEOUT_MS : ORDER_TIMEOUT_MS;
     const signal = AbortSignal.any([cancelled, AbortSignal.timeout(timeoutMs)]);
+    await loadX509();
     const { default: library } = await import('acme-client');
     const http = configureHttp(library, order, proxies, signal);
     try {

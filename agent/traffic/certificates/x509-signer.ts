@@ -7,8 +7,11 @@ const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 /** RFC 5280, appendix A. Clients match the subject alternative name, so a longer name is simply left out of the subject. */
 const COMMON_NAME_LENGTH_MAX = 64;
 
-/** The library is loaded on first use, because most agents never sign a certificate. It needs the polyfill first. */
-async function loadLibrary() {
+/**
+ * Loads the library on first use, because most agents never sign a certificate. It needs the polyfill first.
+ * Two versions of it break each other in one process, so `overrides` in package.json gives acme-client this one.
+ */
+export async function loadX509() {
   await import('reflect-metadata');
   return import('@peculiar/x509');
 }
@@ -16,7 +19,7 @@ async function loadLibrary() {
 /** Signs ECDSA P-256 certificates. */
 export const x509Signer: Signer = {
   async createAuthority(commonName, validity, names) {
-    const x509 = await loadLibrary();
+    const x509 = await loadX509();
     const keys = await generateKeys();
     const certificate = await x509.X509CertificateGenerator.createSelfSigned({
       ...commonFields(validity),
@@ -38,7 +41,7 @@ export const x509Signer: Signer = {
   },
 
   async renewAuthority(authority, validity) {
-    const x509 = await loadLibrary();
+    const x509 = await loadX509();
     const { subjectName, publicKey, extensions } = new x509.X509Certificate(authority.certPem);
     const certificate = await x509.X509CertificateGenerator.create({
       ...commonFields(validity),
@@ -52,7 +55,7 @@ export const x509Signer: Signer = {
   },
 
   async issue(authority, name, validity, aliases = []) {
-    const x509 = await loadLibrary();
+    const x509 = await loadX509();
     const keys = await generateKeys();
     const issuer = new x509.X509Certificate(authority.certPem);
     const certificate = await x509.X509CertificateGenerator.create({
