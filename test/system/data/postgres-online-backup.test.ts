@@ -20,7 +20,8 @@ describe.runIf(hasProgram('initdb'))("PostgreSQL's online backup", { timeout: 12
   const newServer = () =>
     new LocalServer('postgres', (folder) => ({ ...login, PGHOST: folder, PGDATA: `${folder}/volume/18/docker` }));
   const query = (sql: string, on = server) => on.runCommand(['psql', '-qAtX', '-v', 'ON_ERROR_STOP=1'], sql);
-  const START = `exec postgres -F -h '' -k "$PWD" -c max_wal_size=2MB -c min_wal_size=2MB`;
+  /** A vacuum would write megabytes at any moment, and the checkpoint after it would delete the log that a test wants to read. */
+  const START = `exec postgres -F -h '' -k "$PWD" -c autovacuum=off -c max_wal_size=2MB -c min_wal_size=2MB`;
   const probe = (path = `${server.folder}/volume`) =>
     parseBaseProbe(server.runCommand([...probeBaseCommand, path]), path);
 
@@ -115,10 +116,15 @@ describe.runIf(hasProgram('initdb'))("PostgreSQL's online backup", { timeout: 12
     query("INSERT INTO events VALUES ('third')");
     using session = server.openLog();
     const end = await session.flushed();
-    const file = segmentFileOf(end, SEGMENT_BYTES);
-    const offset = position.lsn % SEGMENT_BYTES;
-    const log = await session.read(file, offset, end.lsn - position.lsn);
-    const input = [`${time} app\n${file} ${offset} ${log.length}\n`, log, `end ${lsnTextOf(end.lsn)}\n`];
+    const input: (string | Uint8Array)[] = [`${time} app\n`];
+    for (let { lsn } = position; lsn < end.lsn;) {
+      const file = segmentFileOf({ ...position, lsn }, SEGMENT_BYTES);
+      const offset = lsn % SEGMENT_BYTES;
+      const log = await session.read(file, offset, Math.min(end.lsn - lsn, SEGMENT_BYTES - offset));
+      input.push(`${file} ${offset} ${log.length}\n`, log);
+      lsn += log.length;
+    }
+    input.push(`end ${lsnTextOf(end.lsn)}\n`);
 
     const restored = unpack(tar);
     try {
