@@ -26,6 +26,10 @@ export const apps = {
   'apps.file-not-found': 'App "{stack}/{app}" has no file with the digest {sha256}.',
   'apps.file-not-on-member': 'This member does not have the content of the file.',
   'apps.file-unavailable': 'no reachable member has its content',
+  'apps.file-copy-kept':
+    "{app} runs on another host without the changes that it has made to {path} on {host}. They remain there, in the file {copy} under the agent's data directory, until this happens again or you change the file. Keep such data in a volume",
+  'apps.file-copy-lost':
+    "{name} starts without the app's changes to {path}, because {host} is lost. If that host returns, it keeps them, and an event says where. Keep such data in a volume",
   'apps.file-copy-left':
     "{name} starts without the app's changes to {path}, because files above {max} cannot move. They remain on {host}, in the file {copy} under the agent's data directory. Keep such data in a volume",
   'apps.file-copy-too-large':

@@ -21,11 +21,13 @@ import { KeyedQueue } from '../../foundation/lib/keyed-queue.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { type CallDefinition, defineCall, rawBytes } from '../../foundation/mesh/define-call.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
+import { changedFilesOf } from '../runtime/core/changed-files.ts';
 import type { ContainerIdentity } from '../runtime/core/container.ts';
 import type { RuntimeAdapters } from '../runtime/index.ts';
 import { appOfKey } from './controller/define-per-app.ts';
 import { readApp } from './core/apps.ts';
-import { copyNameOf, isAccessNew, isCopyNeeded, parseCopyName, slotOf } from './core/file-copies.ts';
+import { copyNameOf, fateOfCopy, isAccessNew, keptNameOf, parseCopyName, slotOf } from './core/file-copies.ts';
+import { readVersion } from './core/versions.ts';
 import type { FileContents } from './file-contents.ts';
 import { appRecords, versionRecords } from './records.ts';
 
@@ -73,6 +75,9 @@ export class FileCopies {
   readonly #queue = new KeyedQueue(limits.containersPerHost);
   /** The change time at which each copy last had the user's content. */
   readonly #intactAtMs = new Map<string, number>();
+  /** The change time that each copy had when another host read it, or when it came from another host. */
+  readonly #sentAtMs = new Map<string, number>();
+  readonly #receivedAtMs = new Map<string, number | undefined>();
   /** The names of this host's copies. */
   readonly #names = new Set<string>();
   readonly #cleanup: Controller;
@@ -89,7 +94,7 @@ export class FileCopies {
       return view.assignmentsOn(from).some(isOwn) || view.containersOf(stack, app).some(isOwn);
     };
     calls.serve(findCall, async ({ name }) => (await mountFiles.findCopy(name)) ?? null, { allowWorker });
-    calls.serve(readCall, ({ name, offset }) => mountFiles.readCopy(name, offset, CHUNK_BYTES), { allowWorker });
+    calls.serve(readCall, ({ name, offset }) => this.#send(name, offset), { allowWorker });
     this.#cleanup = this.#defineCleanup();
   }
 
@@ -107,16 +112,19 @@ export class FileCopies {
       let source = isNew && app.mode !== 'global' ? await this.#locate(app, identity, name, signal) : undefined;
       for (let attempt = 1; source !== undefined && source.hostId !== calls.hostId; attempt++) {
         if (this.#leaveBehind(source, identity, file, name)) break;
+        await this.#keepChanges(name, file, this.#receivedAtMs.get(name));
         const path = await mountFiles.putCopy(
           name,
           (keepsAccess && source.access) || access,
           this.#download(source, name, signal),
         );
+        this.#receivedAtMs.set(name, (await mountFiles.findCopy(name))?.changedAtMs);
         // The old container may have been in the middle of a write.
         const after = await this.#find(source.hostId, name, signal);
         if (after?.changedAtMs === source.changedAtMs || attempt === ATTEMPTS) return path;
         source = after;
       }
+      if (isNew && app.mode !== 'global') this.#reportLostChanges(app, identity, file);
       const local = await mountFiles.findCopy(name);
       if (local === undefined)
         return mountFiles.putCopy(name, access, [
@@ -129,16 +137,60 @@ export class FileCopies {
 
   /** Checks whether a copy differs from the user's content. It reads the copy only after a write that kept its size. */
   async isChanged(replica: ContainerIdentity, file: StoredFile, extra: string | undefined): Promise<boolean> {
-    const { catalog, mountFiles } = this.#deps;
-    const app = readApp(catalogViewOf(catalog), replica.stack, replica.app);
-    if (app?.uid !== replica.appUid) return false;
-    const name = copyNameOf(catalogViewOf(catalog), app, replica, file, extra);
+    const records = catalogViewOf(this.#deps.catalog);
+    const app = readApp(records, replica.stack, replica.app);
+    return app?.uid === replica.appUid && this.#differs(copyNameOf(records, app, replica, file, extra), file);
+  }
+
+  async #differs(name: string, file: StoredFile): Promise<boolean> {
+    const { mountFiles } = this.#deps;
     const copy = await mountFiles.findCopy(name);
     if (copy === undefined || this.#intactAtMs.get(name) === copy.changedAtMs) return false;
     if (copy.sizeBytes !== file.sizeBytes) return true;
     if ((await sha256Of([await mountFiles.readCopy(name, 0, copy.sizeBytes)])) !== file.sha256) return true;
     this.#intactAtMs.set(name, copy.changedAtMs);
     return false;
+  }
+
+  async #send(name: string, offset: number): Promise<Uint8Array> {
+    const { mountFiles } = this.#deps;
+    const copy = await mountFiles.findCopy(name);
+    const chunk = await mountFiles.readCopy(name, offset, CHUNK_BYTES);
+    if (copy !== undefined && offset + CHUNK_BYTES >= copy.sizeBytes) this.#sentAtMs.set(name, copy.changedAtMs);
+    return chunk;
+  }
+
+  /**
+   * Sets a copy aside before it is deleted or replaced, if it has changes that no other host has taken over.
+   *
+   * @param spareAtMs a change time at which another host is known to have the same content
+   */
+  async #keepChanges(name: string, file: StoredFile, spareAtMs?: number): Promise<void> {
+    const { mountFiles, catalog, events, view, calls } = this.#deps;
+    const local = await mountFiles.findCopy(name);
+    if (local === undefined || local.sizeBytes === 0) return;
+    if ([this.#sentAtMs.get(name), spareAtMs].includes(local.changedAtMs) || !(await this.#differs(name, file))) return;
+    const copy = keptNameOf(name);
+    await mountFiles.renameCopy(name, copy);
+    this.#names.add(copy);
+    const { stack, app } = parseCopyName(catalogViewOf(catalog), name);
+    const params = { app: `${stack}/${app}`, path: file.path, copy, host: view.nameOf(calls.hostId) };
+    const message = msg('apps.file-copy-kept', params);
+    events.record({ kind: 'container.file-dropped', message, stack, app, host: calls.hostId });
+  }
+
+  /** Says that a container starts without the changes that its predecessor has made on a host that is lost. */
+  #reportLostChanges(app: App, identity: ContainerIdentity, { path }: StoredFile): void {
+    const { view, events, catalog } = this.#deps;
+    const lost = view.containersOf(app.stack, app.name).find((other) => {
+      if (isReachable(other) || slotOf(app, other) !== slotOf(app, identity)) return false;
+      const spec = readVersion(catalogViewOf(catalog), app, other.version)?.spec ?? {};
+      return changedFilesOf(spec, other).some(({ file }) => file.path === path);
+    });
+    if (lost === undefined) return;
+    const { stack, name, containerId: container } = identity;
+    const message = msg('apps.file-copy-lost', { name, path, host: view.nameOf(lost.hostId) });
+    events.record({ kind: 'container.file-dropped', message, stack, app: app.name, container, host: lost.hostId });
   }
 
   /** Gives up a copy that is too large to move, if its replica cannot stay with it. Otherwise a container could block a drain. */
@@ -262,15 +314,16 @@ export class FileCopies {
     const records = catalogViewOf(catalog);
     const containersOf = (stack: string, app: string) => view.containersOf(stack, app).filter(isReachable);
     const isMovable = ((await mountFiles.findCopy(name))?.sizeBytes ?? 0) <= limits.fileCopyBytes;
-    if (isCopyNeeded(records, { name, isMovable }, calls.hostId, containersOf)) return;
+    const fate = fateOfCopy(records, { name, isMovable }, calls.hostId, containersOf);
+    if (fate.is === 'needed') return;
     // An app leaves a worker's view with its last replica, but its next one may still need the copy.
     const { stack, app } = parseCopyName(records, name);
     const isOutOfView = !view.abilitiesOf(calls.hostId).hasCatalog && !readApp(records, stack, app);
     if (isOutOfView && view.hasRun(calls.hostId, { stack, app })) return;
     // A stack that fails goes back to the old versions, even of the apps that it had finished.
     if (this.#deps.runningOperations.list(isStackOperation).some((operation) => operation.stack === stack)) return;
+    if (fate.is === 'moved') await this.#keepChanges(name, fate.file);
     await mountFiles.removeCopy(name);
-    this.#intactAtMs.delete(name);
-    this.#names.delete(name);
+    for (const known of [this.#intactAtMs, this.#sentAtMs, this.#receivedAtMs, this.#names]) known.delete(name);
   }
 }

@@ -131,6 +131,13 @@ export class DiskMountFiles implements MountFiles {
     });
   }
 
+  renameCopy(name: string, newName: string): Promise<void> {
+    return translated(async () => {
+      await this.#replace(join(this.#directory, COPIES, name), join(this.#directory, COPIES, newName));
+      await this.#syncNames(COPIES);
+    });
+  }
+
   removeCopy(name: string): Promise<void> {
     return translated(() => rm(join(this.#directory, COPIES, name), { force: true, recursive: true }));
   }

@@ -70,6 +70,12 @@ export class FakeMountFiles implements MountFiles {
     if (copy) copy.access = access;
   }
 
+  async renameCopy(name: string, newName: string): Promise<void> {
+    const copy = this.copies.get(name);
+    if (copy) this.copies.set(newName, copy);
+    this.copies.delete(name);
+  }
+
   async removeCopy(name: string): Promise<void> {
     this.copies.delete(name);
   }

@@ -36,6 +36,8 @@ export interface MountFiles {
   /** Writes a copy atomically, and returns its host path. @throws ShoalError not-stored, or the error of `content` */
   putCopy(name: string, access: FileAccess, content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<string>;
   setCopyAccess(name: string, access: FileAccess): Promise<void>;
+  /** Replaces any copy of the new name. */
+  renameCopy(name: string, newName: string): Promise<void>;
   removeCopy(name: string): Promise<void>;
 }
 

@@ -32,10 +32,15 @@ export const copyNameOf = (
   extra: string | undefined,
 ): string => [stackIdOf(view, app.stack), app.name, slotOf(app, replica), fileIdOf(app, file, extra)].join('+');
 
-/** Reverses `copyNameOf`. */
+const KEPT = 'kept';
+
+/** Names a copy whose changes its replica lacks. No container mounts it, and it stays for as long as the app has the file. */
+export const keptNameOf = (name: string): string => `${name}+${KEPT}`;
+
+/** Reverses `copyNameOf`. A copy that is kept, or still being written, has a `suffix`. */
 export function parseCopyName(view: CatalogView, name: string) {
-  const [stackId = '', app = '', slot, fileId] = name.split('+');
-  return { stack: stackNameOf(view, stackId), app, slot, fileId };
+  const [stackId = '', app = '', slot, fileId, suffix] = name.split('+');
+  return { stack: stackNameOf(view, stackId), app, slot, fileId, suffix };
 }
 
 /** Checks whether a version changes the mode or owner of a file. Otherwise those that the app set are kept. */
@@ -68,23 +73,31 @@ export function awaitsCopies(
   return created.length < deployment.replicas && created.every(({ replica }) => replica !== move.replica);
 }
 
-/** Checks whether a host must keep a copy: a container there mounts it, or the replica's next container will take it over. */
-export function isCopyNeeded(
+/** What a host does with a copy. `moved` means that its replica is ready on another host, with or without this copy's content. */
+export type CopyFate = { readonly is: 'needed' | 'unwanted' } | { readonly is: 'moved'; readonly file: StoredFile };
+
+/** A copy is needed while a container on its host mounts it, or the replica's next container will take it over. */
+export function fateOfCopy(
   view: CatalogView,
   { name, isMovable }: { readonly name: string; readonly isMovable: boolean },
   hostId: HostId,
   containersOf: (stack: string, app: string) => readonly Placed[],
-): boolean {
-  const { stack, app: appName, slot, fileId } = parseCopyName(view, name);
+): CopyFate {
+  const { stack, app: appName, slot, fileId, suffix } = parseCopyName(view, name);
   const app = readApp(view, stack, appName);
-  if (app === undefined) return false;
-  const hasFile = ({ version }: { readonly version: number }) => {
-    const spec = readVersion(view, app, version)?.spec;
-    if (spec === undefined) return true;
-    return writableFilesOf(spec).some(({ file, extra }) => fileIdOf(app, file, extra) === fileId);
-  };
+  if (app === undefined) return { is: 'unwanted' };
+  const fileIn = ({ version }: { readonly version: number }) =>
+    writableFilesOf(readVersion(view, app, version)?.spec ?? {}).find(
+      ({ file, extra }) => fileIdOf(app, file, extra) === fileId,
+    )?.file;
+  const hasFile = (each: { readonly version: number }) =>
+    readVersion(view, app, each.version) === undefined || fileIn(each) !== undefined;
   const users = containersOf(stack, appName).filter((each) => slotOf(app, each) === slot && hasFile(each));
-  if (users.some((user) => user.hostId === hostId)) return true;
-  const hasMoved = isMovable && app.mode !== 'global' && users.some(({ ready }) => ready);
-  return !hasMoved && app.deployments.some((each) => hasFile(each) || (each.rollout && hasFile(each.rollout.from)));
+  if (users.some((user) => user.hostId === hostId)) return { is: 'needed' };
+  const successor = users.find(({ ready }) => ready);
+  const file = successor && fileIn(successor);
+  if (file && isMovable && app.mode !== 'global' && suffix !== KEPT)
+    return suffix === undefined ? { is: 'moved', file } : { is: 'unwanted' };
+  const isWanted = app.deployments.some((each) => hasFile(each) || (each.rollout && hasFile(each.rollout.from)));
+  return { is: isWanted ? 'needed' : 'unwanted' };
 }

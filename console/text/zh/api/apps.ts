@@ -23,6 +23,10 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.file-not-found': '应用“{stack}/{app}”没有摘要为 {sha256} 的文件。',
   'apps.file-not-on-member': '此成员没有该文件的内容。',
   'apps.file-unavailable': '可访问的成员都没有其内容',
+  'apps.file-copy-kept':
+    '{app} 正在另一台主机上运行，不含它在 {host} 上对 {path} 的更改。更改仍保留在该主机代理数据目录下的文件 {copy} 中，直到再次发生这种情况或你更改该文件。请将此类数据保存在卷中',
+  'apps.file-copy-lost':
+    '{name} 启动时不含应用对 {path} 的更改，因为 {host} 已失联。该主机恢复后会保留这些更改，并通过事件说明位置。请将此类数据保存在卷中',
   'apps.file-copy-left':
     '{name} 启动时不含应用对 {path} 的更改，因为超过 {max} 的文件无法迁移。更改仍保留在 {host} 上代理数据目录下的文件 {copy} 中。请将此类数据保存在卷中',
   'apps.file-copy-too-large': '它在 {host} 上的副本已超过 {max}，无法迁移。请缩小该文件，或将数据保存在卷中',

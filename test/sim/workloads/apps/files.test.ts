@@ -257,4 +257,53 @@ describe('a writable file', () => {
       expect(await printed(mesh, 'web')).toContain('h2 one');
     });
   });
+
+  const dropped = (mesh: MemoryMesh, host: number) =>
+    mesh
+      .host(host)
+      .platform.events()
+      .flatMap(({ kind, message }) => (kind === 'container.file-dropped' ? message : []));
+  const kept = (mesh: MemoryMesh) =>
+    mesh.hosts.flatMap(({ files }) =>
+      [...files.copies].flatMap(([name, { content }]) => (name.endsWith('+kept') ? String(content) : [])),
+    );
+
+  it.each([
+    ['edited', ['edited']],
+    ['one', []],
+  ])('with the content "%s" is kept by a lost host as %j, until its app is deleted', async (text, expected) => {
+    await onMesh({ hosts: 3 }, async (mesh) => {
+      await deployed(mesh, 1, anywhere());
+      const [lost = 0] = running(mesh);
+      const other = (lost % 3) + 1;
+      edit(mesh, lost, text);
+      await mesh.advance(2_000);
+      mesh.kill(lost);
+      mesh.host(lost).engine.crash();
+      await mesh.advance(60_000);
+      expect(dropped(mesh, other)).toEqual(expected.map(() => expect.stringContaining(`h${lost} is lost`)));
+      mesh.host(lost).engine.recover();
+      await mesh.restart(lost);
+      await mesh.advance(120_000);
+      expect(kept(mesh)).toEqual(expected);
+      expect(dropped(mesh, other).filter((message) => message.includes('+kept'))).toHaveLength(expected.length);
+
+      await deployed(mesh, other, on(`h${lost}`));
+      await mesh.advance(10_000);
+      expect(kept(mesh)).toEqual(expected);
+      await deployed(mesh, other, { kind: 'app.delete', stack: 'team', app: 'web' });
+      await mesh.until('no copy is left', () => copies(mesh).length === 0);
+    });
+  });
+
+  it('keeps the changes that a successor on the same host would replace', async () => {
+    await onMesh({ hosts: 2 }, async (mesh) => {
+      await deployed(mesh, 1, on('h1'));
+      const [[name, copy] = []] = mesh.host(1).files.copies;
+      if (name && copy) mesh.host(2).files.copies.set(name, { ...copy, content: Buffer.from('older'), changedAtMs: 7 });
+      await deployed(mesh, 1, on('h2'));
+      expect(await printed(mesh, 'web')).toEqual(['h2 one']);
+      expect(kept(mesh)).toEqual(['older']);
+    });
+  });
 });

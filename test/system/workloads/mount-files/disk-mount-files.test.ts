@@ -88,6 +88,8 @@ it('keeps a writable copy and its content through a cleanup and a change of its 
   await files.setCopyAccess('copy', { mode: '0664', uid: 56, gid: 78 });
   expect(statSync(path)).toMatchObject({ mode: 0o100664, uid: 56, gid: 78 });
   expect(String(await files.readCopy('copy', 3, 100))).toBe('tent');
-  await files.removeCopy('copy');
+  await files.renameCopy('copy', 'kept');
+  expect(await files.listCopies()).toEqual(['kept']);
+  await files.removeCopy('kept');
   expect(await files.listCopies()).toEqual([]);
 });
