@@ -1,13 +1,15 @@
 import type { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
+import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { OUTAGE_MS } from '../../foundation/operations/core/steps.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { failureOf, STOPS_APPS, USUAL_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { replicasLock, whyMustKeepRunning } from '../../workloads/apps/core/planned-stops.ts';
 import type { VolumesContext } from './context.ts';
-import { copiesMadeBy, hasTakenEffect } from './core/copies.ts';
+import { copiesMadeBy, currentCopy, hasTakenEffect } from './core/copies.ts';
+import { changeCopies } from './core/copy-writes.ts';
 import { isContainerOf } from './core/mounts.ts';
 import type { MoveInput, VolumeMove } from './core/operations.ts';
 import { volumeMove } from './core/operations.ts';
@@ -50,6 +52,7 @@ export function moveVolumes(context: VolumesContext, tasks: VolumeTasks, source:
     async run(steps) {
       const { operation: move } = steps;
       const { toHostId, toHostName } = move.input;
+      steps.op.atEnd(({ problem }) => (problem ? withdrawals(context, move) : []));
       for (let round = 1; ; round++) {
         const failure = await failureOf(copyAndHandOver(context, steps, round));
         if (failure === undefined) break;
@@ -66,6 +69,13 @@ export function moveVolumes(context: VolumesContext, tasks: VolumeTasks, source:
       });
     },
   });
+}
+
+/** A worker starts its apps again when it sees that the move has failed. Unlike a member, it cannot know whether the switch was made. */
+function withdrawals({ records, view }: VolumesContext, move: VolumeMove): Write[] {
+  if (view.abilitiesOf(move.hostId).canRunDataTasks || hasTakenEffect(records, move)) return [];
+  const sources = move.input.volumes.flatMap((volume) => currentCopy(records, move.stack, volume) ?? []);
+  return changeCopies(records, ...sources.map((copy) => ({ do: 'withdraw', copy }) as const));
 }
 
 const inRound = (name: StepName, round: number): StepName => (round === 1 ? name : `${name} (${round})`);

@@ -163,10 +163,3 @@ test.each([
   const { stdout, stderr } = await run(line);
   expect(stdout + stderr).toContain(text);
 });
-
-test('a move says what a partition does to it, unless there is nothing to move', async () => {
-  api.json(`POST ${PATH}/move`, move, 202, accepted);
-  expect((await run('volume move shop/data --to h2 --detach')).stderr).toContain('both copies can run');
-  api.json(`POST ${PATH}/move`, data);
-  expect((await run('volume move shop/data --to h1')).stderr).not.toContain('both copies');
-});

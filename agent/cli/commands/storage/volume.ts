@@ -276,8 +276,6 @@ async function moveVolume(
   const [text] = positionals(args);
   const params = parseVolumeName(text);
   const response = await (await session.api()).send('moveVolume', { params, body: { to: flags.to } });
-  if (response.operationId !== undefined)
-    session.info('note: if a partition separates the hosts during the move, both copies can run until it heals');
   await followOperation(session, flags, response, `volume ${text} is already on ${flags.to}`);
 }
 

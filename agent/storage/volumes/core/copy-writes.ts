@@ -69,6 +69,8 @@ export type CopyChange =
   | { readonly do: 'confirm'; readonly copy: CopyRef; readonly operationId: OperationId }
   /** Its host takes that back, because it is about to start a container on it. */
   | { readonly do: 'resume'; readonly copy: CopyRef }
+  /** A move from its worker has failed, so it gets writes again. Behind a partition, a member may have confirmed that move for it. */
+  | { readonly do: 'withdraw'; readonly copy: CopyRef }
   /** Its host keeps a replaced copy or a standby as an old copy. */
   | { readonly do: 'retire'; readonly copy: CopyRef; readonly expiresAt?: string | undefined }
   /** Gives up a copy that has never been current. */
@@ -140,6 +142,8 @@ function writesOf(view: CatalogView, change: CopyChange): Write[] {
       return stored?.state === 'active' ? [followUp({ ...stored, confirmedFor: change.operationId })] : [];
     case 'resume':
       return stored?.state === 'active' && stored.confirmedFor ? [decisive(unconfirmed(stored))] : [];
+    case 'withdraw':
+      return stored?.state === 'active' ? [decisive(unconfirmed(stored))] : [];
     case 'retire':
       return stored?.state === 'active' || stored?.state === 'standby'
         ? [followUp(retired(stored, change.expiresAt))]

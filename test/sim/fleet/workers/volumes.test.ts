@@ -7,6 +7,7 @@ import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
 import { memberRecords, tokenRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { defineCall } from '../../../../agent/foundation/mesh/define-call.ts';
 import { copiesOf, copyKey, currentCopy } from '../../../../agent/storage/volumes/core/copies.ts';
+import { secondHistoriesOf } from '../../../../agent/storage/volumes/core/old-copies.ts';
 import { stepStream } from '../../../../agent/storage/volumes/workers/step-client.ts';
 import { offerCall, reportCall } from '../../../../agent/storage/volumes/workers/worker-calls.ts';
 import { refuseOwnHost } from '../../../../agent/tenancy/teams/core/own-hosts.ts';
@@ -234,6 +235,31 @@ it.each(['performer', 'worker'] as const)(
       checkRows();
     }),
 );
+
+it('keeps what a worker writes after a partition has hidden the switch of its move from it', () =>
+  onMesh({ hosts: 6, workers: [4], latencyMs: 10 }, async (mesh) => {
+    const worker = await dbOnWorker(mesh);
+    const performer = mesh.host(mesh.stewardOf(memberRecords.key(worker.id)));
+    const [target = performer, ...others] = mesh.hosts.filter((host) => host !== performer && host !== worker);
+    const [via = performer] = others;
+    onlyReplica(mesh).files.set('row', 'soon');
+    await mesh.advance(120_000);
+    const { dockerName, id } = currentCopy(recordsOn(via), 'team', 'data') ?? expect.unreachable();
+    await begin(mesh, via.number, moveTo(target));
+    while (currentCopy(recordsOn(performer), 'team', 'data')?.id === id) await mesh.advance(2);
+    mesh.partition(
+      [performer.number, target.number],
+      [worker, ...others].map(({ number }) => number),
+    );
+    await mesh.until('db runs on both sides', () => replicasOf(mesh).length === 2, 900_000);
+    const { files } = replicasOf(mesh).find(({ host }) => host === worker) ?? expect.unreachable();
+    files.set('row', 'late');
+    await mesh.advance(10_000);
+    mesh.heal();
+    await mesh.advance(120_000);
+    expect(worker.engine.volumes.has(dockerName)).toBe(true);
+    expect(secondHistoriesOf(recordsOn(via), 'team', 'data')).toMatchObject([{ id, hadWriter: true }]);
+  }));
 
 it('fails over from a worker to a member only after the worker has stopped its writer', { tags: ['long'] }, () =>
   onMesh({ ...options, hosts: 4, workers: [4] }, async (mesh) => {
