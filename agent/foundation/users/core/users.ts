@@ -60,7 +60,8 @@ export function updateUser({ user: name, role }: CommandOf<'user.update'>, view:
   if (user === undefined) return refuse('not-found', msg('users.not-found', { name }));
   if (role !== 'admin' && isLastAdmin(view, user)) return refuse('conflict', msg('users.last-admin', { name }));
   const value = { ...user, role };
-  return accept(value, { key: userRecords.key(name), value });
+  // Across a partition, this must not replace a new user of the same name, and a demotion wins against a promotion.
+  return accept(value, { key: userRecords.key(name), value, isFollowUp: true, isDecisive: role !== 'admin' });
 }
 
 /** Removes a user with their password, memberships and tokens. */

@@ -49,6 +49,29 @@ it('a link creates one user and one admin remains, despite concurrent requests',
     expect(await successes(mesh, [removal, demotion])).toBe(1);
   }));
 
+it('a change of roles across a partition keeps a new user of that name, and a demotion wins', () =>
+  onMesh({ hosts: 4 }, async (mesh) => {
+    for (const name of ['ann', 'bob', 'eve']) await addUser(mesh, name, 'admin');
+    await mesh.advance(3_000);
+    mesh.partition([1, 2], [3, 4]);
+    await mesh.advance(30_000);
+    await mesh.run(1, { kind: 'user.delete', user: 'ann' });
+    const token = await addUser(mesh, 'ann');
+    await mesh.run(1, { kind: 'user.update', user: 'bob', role: 'member' });
+    await mesh.advance(1_000);
+    for (const user of ['ann', 'bob']) await mesh.run(3, { kind: 'user.update', user, role: 'admin' });
+    mesh.heal();
+    await mesh.advance(60_000);
+    expect(await actorOn(mesh, 3, token)).toMatchObject({ role: 'member' });
+    expect(
+      mesh
+        .host(3)
+        .platform.users.list()
+        .map(({ name, role }) => `${name} ${role}`)
+        .sort(),
+    ).toEqual(['ann member', 'bob member', 'eve admin']);
+  }));
+
 it('a removal wins over later edits across a partition, and a new user of that name inherits nothing', () =>
   onMesh({ hosts: 4 }, async (mesh) => {
     await mesh.run(1, { kind: 'team.put', team: 'red' });
