@@ -91,6 +91,7 @@ export interface Network {
 
 export interface Volume {
   readonly Driver: string;
+  readonly Labels?: Labels | null;
   readonly Options?: Labels | null;
   readonly Mountpoint: string;
 }

@@ -184,7 +184,17 @@ function useOf(document: StackDocument, data: Data) {
 function dataNotices(host: DockerHost, project: Project, all: readonly Data[]): StackNotice[] {
   const paths = [...new Set(all.flatMap((data) => (data.kind === 'stays' && data.mount.RW ? data.path : [])))];
   const users = [...new Set(all.flatMap((data) => stoppedUsersOf(host, project, data)))];
+  const borrowed = all.flatMap((data) => {
+    if (data.kind !== 'volume') return [];
+    const creator = host.volumes.get(data.name)?.Labels?.['com.docker.compose.project'];
+    return creator === undefined || creator === project.name ? [] : `${data.name} of ${creator}`;
+  });
   return [
+    ...noticeIf(
+      borrowed.length > 0,
+      'warning',
+      `The stack takes over volumes that another project has created, and may move or delete them: ${listOf([...new Set(borrowed)])}. If that project still needs them, start it before you adopt this one`,
+    ),
     ...noticeIf(
       paths.length > 0,
       'warning',

@@ -144,7 +144,7 @@ async function takeOver(
     session,
     flags,
     project,
-    `This stops ${containers.map(({ name }) => name).join(', ')}, and starts stack ${stack} on the same data.`,
+    `This stops ${containers.map(({ name }) => name).join(', ')}, and starts stack ${stack} on the same data. First turn off whatever would start them again, such as a systemd unit. A project that is down cannot share that data afterwards.`,
   );
   const images = await pushImages(session, local, remote.missingImages, socket);
   const body = { ...request.body, ...images, acceptedRisks: remote.risks?.map(({ id }) => id) };

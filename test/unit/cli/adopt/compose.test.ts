@@ -127,6 +127,17 @@ describe('a mounted path', () => {
   });
 });
 
+it.each([
+  ['blog', true],
+  ['shop', false],
+])('a volume that the project %s has created gets a warning: %s', (creator, isExpected) => {
+  const web = container('web', { mounts: ['uploads:/data'], labels: composed('shop', 'web', folderWith({})) });
+  const Labels = { 'com.docker.compose.project': creator };
+  const volumes = new Map([['uploads', { Driver: 'local', Labels, Mountpoint: '/volumes/uploads/_data' }]]);
+  const notices = plansOf(hostWith([web], { volumes })).shop?.notices ?? '';
+  expect(/^warning: The stack takes over volumes .*: uploads of /m.test(notices)).toBe(isExpected);
+});
+
 describe.each(['volume', 'directory'])('a %s that another container mounts', (kind) => {
   const noticesIf = (Running: boolean, isShared = true) => {
     const folder = folderWith({ 'data/row': 'x' });
