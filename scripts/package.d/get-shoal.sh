@@ -28,14 +28,18 @@ check_machine() {
 }
 
 download() { # FILE
-  curl --fail --silent --show-error --location --retry 2 --connect-timeout 15 --speed-time 60 --output "$work/$1" "$address/$1" ||
-    die "cannot download $1" "check that the address is that of the folder with the files of Shoal $VERSION"
+  curl --fail --silent --show-error --location --retry 2 --connect-timeout 15 --speed-time 60 --max-filesize 500000000 \
+    --output "$work/$1" "$address/$1" ||
+    die "cannot download $1" "check that the address is the folder of Shoal $VERSION. Behind a proxy, run: sudo https_proxy=URL sh -s -- ADDRESS"
 }
 
 # sh reads this script from standard input, so the installer must not. It may ask for a token or a passphrase.
 run_installer() {
   if (true </dev/tty) 2>/dev/null; then input=/dev/tty; else input=/dev/null; fi
-  INSTALL_SHOAL_ARCHIVE=$work/$archive sh "$work/release/install.sh" "$@" <"$input"
+  INSTALL_SHOAL_ARCHIVE=$work/$archive sh "$work/release/install.sh" "$@" <"$input" && return
+  status=$?
+  echo 'note: to run install.sh again, repeat the same line, with any options after the address' >&2
+  return "$status"
 }
 
 main() {
@@ -43,6 +47,7 @@ main() {
     https://?* | http://?* | file:///?*) address=${1%/} && shift ;;
     *) die 'the first argument must be the address of the release' 'curl -fsSL ADDRESS/get-shoal.sh | sudo sh -s -- ADDRESS' 2 ;;
   esac
+  case $address in http://127.0.0.1[:/]*) ;; http:*) echo 'warning: without HTTPS, anyone on the network can change what is installed' >&2 ;; esac
   check_machine
   archive=shoal-$VERSION-$platform.tar.gz
   checksum=$(printf '%s\n' "$CHECKSUMS" | grep -F "  $archive") || die "this release has no archive for $platform" 'use another release'
@@ -55,7 +60,7 @@ main() {
   download "$archive"
   (cd "$work" && echo "$checksum" | sha256sum --check --status) ||
     die "$archive does not match its checksum, so nothing was installed" 'run the same command again. If it fails again, do not trust that address'
-  # The installer checks the signature, and a new mesh pins its key.
+  # A new mesh pins the key of the signature, for its upgrades.
   if [ "$IS_SIGNED" = yes ]; then download SHA256SUMS && download SHA256SUMS.minisig; fi
   mkdir "$work/release"
   tar -xzf "$work/$archive" -C "$work/release" --strip-components 1 --no-same-owner ||
