@@ -157,7 +157,7 @@ export const features: Readonly<Record<string, Feature>> = {
     guide: 'hosts/large-meshes.md',
     hasNoScreen: true,
     imitated: 'sim/foundation/mesh/crash: all members see a killed host as dead',
-    notTried: 'More than 8 hosts with Docker, or 30 without',
+    notTried: 'More than 6 hosts with Docker in a test, 8 in a benchmark, or 30 without Docker',
   },
   arm: {
     title: 'ARM hosts',
@@ -242,9 +242,10 @@ export const features: Readonly<Record<string, Feature>> = {
     guide: 'deploy/git.md',
     commands: ['build'],
     real: 'cluster/stacks/builds: is built once with its Git LFS files',
-    underFaults: 'cluster/stacks/release-command: runs once across a restart of the agent',
+    underFaults: 'cluster/stacks/builds: is built and rolled out if all agents are killed',
     mixed: ['connect-git', 'push-commit', 'start-build'],
-    notTried: 'The git servers and webhooks of GitHub and GitLab',
+    notTried:
+      'The git servers and webhooks of GitHub and GitLab. On real hosts: submodules, `--local-build`, and rebuilds for a new base image',
   },
   previews: {
     title: 'Previews of pull requests',
@@ -262,7 +263,7 @@ export const features: Readonly<Record<string, Feature>> = {
     guide: 'deploy/jobs.md',
     commands: ['run', 'job'],
     real: 'cluster/workloads/cli: runs a job with the settings of an app',
-    underFaults: 'upgrade/upgrade: ran no tick of the cron job twice',
+    underFaults: 'cluster/workloads/cli: runs a job once, and keeps its result, if all agents are killed',
     mixed: ['run-job', 'run-cron-job', 'at most once'],
   },
   'generated-dockerfiles': {
@@ -366,7 +367,8 @@ export const features: Readonly<Record<string, Feature>> = {
     real: 'cluster/images/push-pull: pushes on one host and pulls the same image on all others',
     underFaults: 'cluster/images/swarm-faults: the others finish without extra upstream traffic',
     mixed: ['push-image', 'set-retention', 'collect-images'],
-    notTried: "Docker Hub and other hosted registries. The tests use Docker's own registry",
+    notTried:
+      "Docker Hub and other hosted registries: the tests use Docker's own. On real hosts: `shoal image preheat`",
   },
   'image-bucket': {
     title: 'Images in a bucket',
@@ -404,7 +406,7 @@ export const features: Readonly<Record<string, Feature>> = {
     label: 'stable',
     guide: 'data/high-availability.md#keep-a-standby-copy-of-a-volume',
     commands: ['volume failover'],
-    real: 'cluster/fleet/workers/data: keeps a standby of the worker behind NAT',
+    real: 'cluster/storage/standbys: survives a power cut during an update',
     underFaults: 'cluster/storage/standbys: fails over automatically in a partition',
     mixed: ['set-standby', 'fail-over'],
   },
@@ -482,10 +484,11 @@ export const features: Readonly<Record<string, Feature>> = {
     label: 'stable',
     guide: 'traffic/domains.md',
     commands: ['route', 'cert'],
-    real: 'cluster/traffic/applications: loses no POST in an upgrade',
+    real: "cluster/traffic/https: serves a new name on every host with a certificate from the mesh's CA",
     underFaults: 'cluster/traffic/faults: gets no more requests, and pooled connections and UDP flows move',
     mixed: ['add-route', 'visitors are served'],
-    notTried: 'A CDN or a cloud load balancer in front',
+    notTried:
+      'A CDN or a cloud load balancer in front. Sticky sessions, circuit breakers and the PROXY protocol are tested with nginx alone',
   },
   'route-policies': {
     title: 'Passwords, address lists and rate limits on routes',
@@ -572,8 +575,9 @@ export const features: Readonly<Record<string, Feature>> = {
     guide: 'people/users.md',
     commands: ['user', 'token', 'audit', 'login', 'logout'],
     real: 'cluster/foundation/access: that is revoked is rejected by all hosts',
-    underFaults: 'cluster/fleet/quiet-year/quiet-year: takes back a host after two months',
+    underFaults: 'cluster/foundation/access: is in the audit log, which is intact after those kills',
     mixed: ['create-user', 'remove-user', 'roles decide'],
+    notTried: 'On real hosts: the sign-in policy. In the mixed simulation: API tokens',
   },
   teams: {
     title: 'Teams, grants and quotas',
@@ -583,6 +587,7 @@ export const features: Readonly<Record<string, Feature>> = {
     real: "cluster/fleet/install/systemd: confines a team's container and build",
     underFaults: "cluster/foundation/full-disk: removes the writer of a volume that fills the disk beyond its team's",
     mixed: ['add-member', 'transfer-stack', 'set-quota', 'no more than its rights'],
+    notTried: 'On real hosts: cost reports, shared limits and stack defaults',
   },
   'second-factor': {
     title: 'A second factor',

@@ -147,6 +147,12 @@ describe('an API token in a mesh of three hosts', () => {
       ); // root has one on each host
     });
   });
+
+  it('is in the audit log, which is intact after those kills', async () => {
+    const run = (line: string) => cluster.host(2).exec('shoal', ...line.split(' '));
+    expect(await run('audit verify')).toContain('intact');
+    expect(await run('audit export')).toContain('revokeAccessToken');
+  });
 });
 
 /** Connects to a shell over a WebSocket, as a browser does. */

@@ -64,6 +64,17 @@ describe('the policies of a route', () => {
     for (const host of cluster.hosts) await expectPolicies(host);
   });
 
+  it('ask another app, and admit nobody while it is down', async () => {
+    await run(`shoal deploy shop/sso --image shoal-test:1
+      shoal route add shop/web admin.example.com:80 --forward-auth sso:80/cgi-bin/version
+      shoal route add shop/web closed.example.com:80 --forward-auth sso:80/missing`);
+    const visit = (name: string) => statusOf(`https://${name}.example.com/`, '-k', '--connect-to', `::${h2.ip}:`);
+    await expect.poll(() => visit('admin')).toBe('200');
+    await expect.poll(() => visit('closed')).toBe('404');
+    await run('shoal scale shop/sso 0');
+    await expect.poll(() => visit('admin')).toBe('503');
+  });
+
   it('still apply while the agent is down, also after a crash of the proxy', async () => {
     await h2.kill('agent');
     await h2.kill('ingress');

@@ -128,6 +128,20 @@ describe('the command line client on a host', () => {
     expect(await shoal('app', 'rm', 'team/task', '--yes')).toMatchObject({ exitCode: 0 });
   });
 
+  it('runs a job once, and keeps its result, if all agents are killed during it', { tags: 'long' }, async () => {
+    const script = 'echo started; until [ -e /go ]; do sleep 0.2; done; exit 7';
+    await shoal('run', 'team/once', ...image, '--detach', '--', 'sh', '-c', script);
+    await waitFor('the job', async () => (await shoal('job', 'logs', 'team/once')).out === 'started\n');
+    await Promise.all(cluster.hosts.map((host) => host.kill('agent')));
+    const finish = 'for id in $(docker ps -qf name=team-once); do docker exec $id touch /go || :; done';
+    for (const host of cluster.hosts) await host.exec('sh', '-c', finish);
+    await Promise.all(cluster.hosts.map((host) => host.start('agent')));
+    const hasFailedOnce = async () => /v1 +failed +7 +1 +h\d/.test((await shoal('job', 'ls', 'team/once')).out);
+    await waitFor('its result', hasFailedOnce, 60_000);
+    expect(rows(await shoal('job', 'ls', 'team/once')).filter(([name]) => name === 'team/once')).toHaveLength(1);
+    expect(await shoal('app', 'rm', 'team/once', '--yes')).toMatchObject({ exitCode: 0 });
+  });
+
   it('deploys a cron job, refuses an invalid schedule, suspends it and runs it now', async () => {
     const deploy = (schedule: string) =>
       shoal('deploy', 'team/report', '--image', 'shoal-test:1', '--schedule', schedule, '--', 'echo', 'done');
