@@ -72,7 +72,12 @@ async function readRoute(route: ApiItem<'listRoutes'>, stack: Stack, mesh: Mesh)
   const redirect = options && { autoRedirectHttps: options.redirectHttps || (options.autoRedirectHttps ?? false) };
   const values = { ...route, ...options, ...redirect, ...(policies && { policies }) };
   const only = await exportedFieldsOf(stack, app, key, mesh);
-  return { names: [stack.name, app, key], values, only, overridden: only?.filter(isOverriddenIn(stack, app, key)) };
+  const live = { names: [stack.name, app, key], only, overridden: only?.filter(isOverriddenIn(stack, app, key)) };
+  // A route outlives the app that it falls back to, but no mesh accepts a new one like that.
+  const { fallback, ...others } = values;
+  if (fallback === undefined || !('app' in fallback) || stack.apps.some(({ name }) => name === fallback.app))
+    return { ...live, values };
+  return { ...live, values: others, omissions: [`its fallback, because the app ${fallback.app} does not exist`] };
 }
 
 /** Returns a check of whether a field of a route differs from the source. */

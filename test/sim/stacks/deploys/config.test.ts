@@ -151,6 +151,18 @@ it('exports files that change nothing, and that give an empty mesh the same expo
   expect((await second.attempt('export')).stdout).toBe(text);
 }, 120_000);
 
+it('leaves out a fallback to an app that is gone, which no mesh would accept', async () => {
+  for (const app of ['web', 'spare']) await cli(`deploy orphan/${app} --image test:1`);
+  await cli('route add orphan/web orphan.test:80 --fallback spare:80');
+  expect(await cli('export --stack orphan')).toContain('fallback');
+  await cli('app rm orphan/spare --yes');
+  const { stdout: input, stderr } = await attempt('export --stack orphan');
+  expect(stderr).toContain('its fallback, because the app spare does not exist');
+  expect(await cli('apply -f -', { input })).toContain('nothing to change');
+  await second.cli('apply -f - --yes', { input });
+  for (const mesh of [first, second]) await mesh.cli('stack rm orphan --purge --yes');
+});
+
 it('lets a developer manage a team, and never prunes on a partial view', async () => {
   for (const scope of ['--team blue', '--stack shop']) {
     const { stdout: input } = await attempt(`export ${scope}`, developer);
