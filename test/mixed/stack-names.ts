@@ -24,7 +24,8 @@ export async function isRenamedOn({ world, renamed }: Run, host: string, stack: 
 export async function withCurrentNames(run: Run, host: string, request: { path: string; body?: string | undefined }) {
   let { path, body } = request;
   for (const stack of run.renamed) {
-    const inPath = new RegExp(`(?<=/stacks?/|/adoptions/|/webhooks/|[?&](stack|from)=)${stack}(?=$|[/?&])`, 'g');
+    const before = '/stacks?/|/adoptions/|/webhooks/|[?&](stack|from)=';
+    const inPath = new RegExp(`(?<=${before})${stack}(?=$|[/?&])|(?<=[?&]volume=)${stack}(?=%2F)`, 'g');
     const inBody = new RegExp(`(?<="(stack|from|as)":")${stack}(?=")`, 'g');
     const named = {
       path: path.replaceAll(inPath, secondNameOf),
