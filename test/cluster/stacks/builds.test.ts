@@ -6,7 +6,6 @@ import { Forge } from '../../framework/forge.ts';
 import { exposeOnHost, type PortForward } from '../../framework/port-forward.ts';
 import { buildEnded, defineBuild, deliverPush, logOf, pushBaseImage } from '../../framework/real-builds.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
-import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 /** What other tests write to this machine's disk counts against a build's disk limit. */
@@ -112,9 +111,7 @@ describe('a push to a private repository', () => {
     const Dockerfile = 'FROM team/base:1\nRUN sleep 7 && echo second >/www/page\n';
     const commit = forge.repository('web').commit({ Dockerfile });
     await deliverPush(cluster.host(1), webhook);
-    const isBuilding = (host: RealHost) =>
-      host.exec('docker', 'ps', '--no-trunc').then((out) => out.includes('sleep 7'));
-    await waitFor('the step', async () => (await Promise.all(cluster.hosts.map(isBuilding))).includes(true));
+    await waitFor('the step', () => Promise.any(cluster.hosts.map((host) => host.exec('pgrep', '-fx', 'sleep 7'))));
     await Promise.all(cluster.hosts.map((host) => host.kill('agent')));
     await Promise.all(cluster.hosts.map((host) => host.start('agent')));
     expect(await buildEnded(cluster.host(1), commit)).toMatchObject({ deploy: { state: 'succeeded' } });
