@@ -24,6 +24,7 @@ import type { OperationsServices } from '../../foundation/operations/index.ts';
 import { changedFilesOf } from '../runtime/core/changed-files.ts';
 import type { ContainerIdentity } from '../runtime/core/container.ts';
 import type { RuntimeAdapters } from '../runtime/index.ts';
+import type { FileAccess } from '../runtime/mount-files.ts';
 import { appOfKey } from './controller/define-per-app.ts';
 import { readApp } from './core/apps.ts';
 import { copyNameOf, fateOfCopy, isAccessNew, keptNameOf, parseCopyName, slotOf } from './core/file-copies.ts';
@@ -61,6 +62,14 @@ const readCall = defineCall('files.read-copy', {
   toWorkers: true,
 });
 type Source = NonNullable<Type.Static<typeof Found>> & { readonly hostId: HostId };
+
+/** The copy that a new container needs. If `keepsAccess` is true, the mode and owner that the app has set win against `access`. */
+interface Wanted {
+  readonly name: string;
+  readonly file: StoredFile;
+  readonly access: FileAccess;
+  readonly keepsAccess: boolean;
+}
 
 export type FileCopiesDeps = Pick<RuntimeAdapters, 'mountFiles' | 'clock' | 'log'> &
   Pick<CatalogServices, 'catalog' | 'calls'> &
@@ -100,7 +109,7 @@ export class FileCopies {
 
   /** Returns the host path of a container's copy. @throws ShoalError if a live host has the copy but does not hand it over */
   async provide(identity: ContainerIdentity, file: StoredFile, isNew: boolean, signal: AbortSignal): Promise<string> {
-    const { mountFiles, calls } = this.#deps;
+    const { mountFiles } = this.#deps;
     const { writable: access, sha256 } = file;
     if (access === undefined) throw new Error(`${file.path} is not writable`);
     const app = await this.#appOf(identity, signal);
@@ -109,22 +118,11 @@ export class FileCopies {
     const keepsAccess = !isAccessNew(records, app, identity, file);
     return this.#queue.run(name, async () => {
       this.#names.add(name);
-      let source = isNew && app.mode !== 'global' ? await this.#locate(app, identity, name, signal) : undefined;
-      for (let attempt = 1; source !== undefined && source.hostId !== calls.hostId; attempt++) {
-        if (this.#leaveBehind(source, identity, file, name)) break;
-        await this.#keepChanges(name, file, this.#receivedAtMs.get(name));
-        const path = await mountFiles.putCopy(
-          name,
-          (keepsAccess && source.access) || access,
-          this.#download(source, name, signal),
-        );
-        this.#receivedAtMs.set(name, (await mountFiles.findCopy(name))?.changedAtMs);
-        // The old container may have been in the middle of a write.
-        const after = await this.#find(source.hostId, name, signal);
-        if (after?.changedAtMs === source.changedAtMs || attempt === ATTEMPTS) return path;
-        source = after;
+      if (isNew && app.mode !== 'global') {
+        const path = await this.#takeOver(app, identity, { name, file, access, keepsAccess }, signal);
+        if (path !== undefined) return path;
+        this.#reportLostChanges(app, identity, file);
       }
-      if (isNew && app.mode !== 'global') this.#reportLostChanges(app, identity, file);
       const local = await mountFiles.findCopy(name);
       if (local === undefined)
         return mountFiles.putCopy(name, access, [
@@ -133,6 +131,29 @@ export class FileCopies {
       if (isNew && !keepsAccess) await mountFiles.setCopyAccess(name, access);
       return local.path;
     });
+  }
+
+  /** Fetches the copy of the container that is being replaced, and returns its path here. Returns undefined if no other host provides one. */
+  async #takeOver(
+    app: App,
+    identity: ContainerIdentity,
+    { name, file, access, keepsAccess }: Wanted,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const { mountFiles, calls } = this.#deps;
+    let source = await this.#locate(app, identity, name, signal);
+    for (let attempt = 1; source !== undefined && source.hostId !== calls.hostId; attempt++) {
+      if (this.#leaveBehind(source, identity, file, name)) break;
+      await this.#keepChanges(name, file, this.#receivedAtMs.get(name));
+      const content = this.#download(source, name, signal);
+      const path = await mountFiles.putCopy(name, (keepsAccess && source.access) || access, content);
+      this.#receivedAtMs.set(name, (await mountFiles.findCopy(name))?.changedAtMs);
+      // The old container may have been in the middle of a write.
+      const after = await this.#find(source.hostId, name, signal);
+      if (after?.changedAtMs === source.changedAtMs || attempt === ATTEMPTS) return path;
+      source = after;
+    }
+    return undefined;
   }
 
   /** Checks whether a copy differs from the user's content. It reads the copy only after a write that kept its size. */
