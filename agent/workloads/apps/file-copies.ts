@@ -24,7 +24,6 @@ import type { OperationsServices } from '../../foundation/operations/index.ts';
 import { changedFilesOf } from '../runtime/core/changed-files.ts';
 import type { ContainerIdentity } from '../runtime/core/container.ts';
 import type { RuntimeAdapters } from '../runtime/index.ts';
-import type { FileAccess } from '../runtime/mount-files.ts';
 import { appOfKey } from './controller/define-per-app.ts';
 import { readApp } from './core/apps.ts';
 import { copyNameOf, fateOfCopy, isAccessNew, keptNameOf, parseCopyName, slotOf } from './core/file-copies.ts';
@@ -67,7 +66,7 @@ type Source = NonNullable<Type.Static<typeof Found>> & { readonly hostId: HostId
 interface Wanted {
   readonly name: string;
   readonly file: StoredFile;
-  readonly access: FileAccess;
+  readonly access: NonNullable<StoredFile['writable']>;
   readonly keepsAccess: boolean;
 }
 
