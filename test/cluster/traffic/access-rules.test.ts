@@ -64,7 +64,7 @@ describe('the policies of a route', () => {
     for (const host of cluster.hosts) await expectPolicies(host);
   });
 
-  it('ask another app, and admit nobody while it is down', async () => {
+  it('ask another app, and refuse all requests while it is down', async () => {
     await run(`shoal deploy shop/sso --image shoal-test:1
       shoal route add shop/web admin.example.com:80 --forward-auth sso:80/cgi-bin/version
       shoal route add shop/web closed.example.com:80 --forward-auth sso:80/missing`);
