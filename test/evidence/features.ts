@@ -576,8 +576,8 @@ export const features: Readonly<Record<string, Feature>> = {
     commands: ['user', 'token', 'audit', 'login', 'logout'],
     real: 'cluster/foundation/access: that is revoked is rejected by all hosts',
     underFaults: 'cluster/foundation/access: is in the audit log, which is intact after those kills',
-    mixed: ['create-user', 'remove-user', 'roles decide'],
-    notTried: 'On real hosts: the sign-in policy. In the mixed simulation: API tokens',
+    mixed: ['create-user', 'remove-user', 'revoke-token', 'roles decide', 'tokens end on request'],
+    notTried: 'On real hosts: the sign-in policy',
   },
   teams: {
     title: 'Teams, grants and quotas',

@@ -8,7 +8,7 @@ import { isAccepted, kindOf, type Reply } from './client.ts';
 import { perform } from './perform.ts';
 import type { Doubt, Run } from './run.ts';
 import { adminDoes, removeOldContainers, settle } from './settle.ts';
-import { CLUSTER, NETWORK, PASSING_USER, stacks } from './test-app.ts';
+import { CLUSTER, NETWORK, PASSING_USER, stacks, TOKEN_PREFIX } from './test-app.ts';
 
 const ALL = { stops: ['*/*'], discards: ['*/*'] };
 /** One stack can keep another, as through a link to its database. */
@@ -83,6 +83,9 @@ async function removeTheRest(run: Run): Promise<void> {
   // Items use settings, so they go first.
   for (const kind of generatedKinds.toSorted((a, b) => Number(!a.collection) - Number(!b.collection)))
     for (const item of await resources.list(kind)) await perform(run, admin, removalOf(kind, item));
+  for (const { id: accessToken, name } of await admin.list('listAccessTokens'))
+    if (name?.startsWith(TOKEN_PREFIX))
+      await adminDoes(run, `token rm ${accessToken}`, 'revokeAccessToken', { params: { accessToken } });
   for (const { name: user } of await admin.list('listUsers'))
     if (user === PASSING_USER) await adminDoes(run, `user rm ${user}`, 'deleteUser', { params: { user } });
   for (const { name: network } of await admin.list('listNetworks'))

@@ -113,6 +113,7 @@ export class Client {
     const sentAtMs = world.nowMs();
     const noteResult = isWrite ? intent.note(name, untyped, extras) : undefined;
     const noteReply = rights.given.note(name, untyped, this.#approvals);
+    const noteToken = this.#run.issuedTokens.note(name, untyped);
     const response = await world.send(this.host, { method, path, headers, body });
     journal.count('API calls');
     journal.witness(`${this.host} ${path} ${response?.status} ${response?.text}`);
@@ -121,6 +122,7 @@ export class Client {
     const parsed = json.startsWith('{') ? JSON.parse(json) : undefined;
     const reply = status < 400 ? { status, body: parsed, file } : { status, problem: parsed };
     noteReply(reply);
+    noteToken(reply);
     noteResult?.(reply);
     if (isWrite && isAccepted(reply)) journal.count(`accepted ${name}`);
     checkResponse(journal, this, { name, path, text: responseText, reply, wasHealthy: mesh.isHealthySince(sentAtMs) });

@@ -13,8 +13,6 @@ export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
     'finishOidcSignIn',
     'deleteSession',
     'changePassword',
-    'createAccessToken',
-    'revokeAccessToken',
     'updateUser',
     'resetPassword',
     'revokeInvitation',
@@ -125,6 +123,7 @@ export const rareStates: readonly string[] = [
   ),
   'container heals after a revocation',
   'rights checked after a transfer',
+  ...['accepted', 'rejected'].map((verdict) => `token ${verdict} by every member`),
 ];
 
 /** Counts the rare states that the history of the mesh shows. */

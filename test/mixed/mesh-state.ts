@@ -143,6 +143,7 @@ export class MeshState {
     if (isIdle && (!this.#isIdle || startMs > this.#inventoryAtMs + INVENTORY_MS)) {
       this.#inventoryAtMs = startMs;
       await this.#run.intent.look(admin);
+      if (epoch === this.epoch) await this.#run.issuedTokens.look();
       if (epoch !== this.epoch) return;
     }
     this.#isIdle = isIdle;

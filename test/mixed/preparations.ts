@@ -100,7 +100,8 @@ const byActions: Readonly<Record<string, readonly Preparation[]>> = {
   'adopt-database': [step('deploy-postgres')],
 
   'accept-invitation decline-invitation': [step('invite-member')],
-  'add-ssh-key remove-user': [step('create-user')],
+  'add-ssh-key create-token remove-user': [step('create-user')],
+  'revoke-token': [step('create-mesh-robot')],
   'remove-member': [step('add-member')],
   'revoke-grant': [step('grant')],
   'revoke-approval': [step('deploy-compose|deploy-app', { 'has a need': true, need: 'priority', approves: true })],

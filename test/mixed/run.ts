@@ -3,6 +3,7 @@ import { Ledger } from './checks/ledger.ts';
 import { OperationWatch } from './checks/operations.ts';
 import { ReplicaStateWatch } from './checks/replica-states.ts';
 import { RightsWatch } from './checks/rights.ts';
+import { TokenWatch } from './checks/tokens.ts';
 import { WaitWatch } from './checks/waits.ts';
 import { Client, isAccepted } from './client.ts';
 import { Dice } from './dice.ts';
@@ -39,6 +40,7 @@ export class Run {
   readonly waits = new WaitWatch(this);
   readonly rights = new RightsWatch(this);
   readonly replicaStates = new ReplicaStateWatch(this);
+  readonly issuedTokens = new TokenWatch(this);
   readonly intent = new IntentWatch(this);
   readonly tokens = new Map<UserName, string>();
   /** The secret of each webhook, by its path. */

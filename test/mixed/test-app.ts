@@ -18,6 +18,8 @@ export const AMD64 = 'amd64';
 export const APART = 'apart';
 /** The user who is removed and created again. */
 export const PASSING_USER = 'dan';
+/** The start of the name of each API token that users create. */
+export const TOKEN_PREFIX = 'token-';
 export const DOMAIN = 'apps.test';
 /** With the feature `grants`, the team `red` owns it at first. */
 export const TEAM_DOMAIN = 'red.test';

@@ -145,10 +145,13 @@ export const themes: readonly Theme[] = [
     features: ['teams'],
     hosts: 2,
     rounds: 26,
-    opening: moves('create-user add-ssh-key'),
-    changes: [...moves('add-member add-member', IN_RED), ...moves('add-ssh-key remove-user create-user')],
+    opening: moves('create-user add-ssh-key create-token create-team-robot'),
+    changes: [
+      ...moves('add-member add-member', IN_RED),
+      ...moves('add-ssh-key remove-user create-user create-token create-team-robot'),
+    ],
     faults: moves('partition'),
-    reactions: moves('remove-member add-member', IN_RED),
+    reactions: [...moves('remove-member add-member', IN_RED), ...moves('revoke-token')],
   },
   {
     name: 'placement',
@@ -216,12 +219,12 @@ export const themes: readonly Theme[] = [
     rounds: 8,
     opening: [
       move('deploy-compose', { ...WITH_DATA, standby: true }),
-      ...moves('deploy-app add-route set-secret create-database push-image'),
+      ...moves('deploy-app add-route set-secret create-database push-image create-mesh-robot'),
     ],
     changes: moves('deploy-compose deploy-app add-route set-standby move-volume back-up restore push-image scale'),
     faults: moves('40-days-pass off-for-40-days off-for-40-days'),
     reactions: [
-      ...moves('remove-app delete-route delete-secret delete-image delete-backup delete-database'),
+      ...moves('remove-app delete-route delete-secret delete-image delete-backup delete-database revoke-token'),
       move('remove-stack', { purge: true }),
     ],
   },

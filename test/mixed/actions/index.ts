@@ -11,6 +11,7 @@ import { renameActions } from './renames.ts';
 import { resourceActions } from './resources.ts';
 import { sourceActions } from './sources.ts';
 import { teamActions } from './teams.ts';
+import { tokenActions } from './tokens.ts';
 import { volumeActions } from './volumes.ts';
 
 /** Everything that the users do, by subject. Openings run in this order. */
@@ -24,6 +25,7 @@ export const actionGroups: Readonly<Record<string, Readonly<Record<string, Actio
   databases: databaseActions,
   backups: backupActions,
   teams: teamActions,
+  tokens: tokenActions,
   hosts: hostActions,
   resources: resourceActions,
   renames: renameActions,

@@ -15,7 +15,7 @@ const hasCluster = async ({ client }: Turn) => (await client.list('listClusters'
 
 const PUBLIC_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHCTo5S8UphOfa4lmrTUYz+Zt6mVvjvWS6Pk5R2y/c5n laptop';
 
-const hasPassingUser = async ({ run, client }: Turn) =>
+export const hasPassingUser = async ({ run, client }: Turn) =>
   (await run.client('admin', client.host).list('listUsers')).some(({ name }) => name === PASSING_USER);
 
 /** Finds an open invitation, which only its user can answer. */
@@ -40,7 +40,7 @@ const answerInvitation = (isAccepted: boolean): Action => ({
   },
 });
 
-const sentBy = ({ run }: Turn, user: UserName, intent: Intent): Intent => ({
+export const sentBy = ({ run }: Turn, user: UserName, intent: Intent): Intent => ({
   ...intent,
   send: ({ host }) => intent.send(run.client(user, host)),
 });

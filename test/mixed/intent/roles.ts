@@ -116,6 +116,15 @@ const rows: Rows = {
   deleteTeamMember: ({ params }) => [teamAdmin(params.team)],
   answerTeamInvitation: () => ['any'],
   addSshKey: () => ['any'],
+  createAccessToken({ body }) {
+    if (body?.meshRole !== undefined) return ['mesh admin'];
+    return [body?.type === 'robot' ? teamAdmin(body.team ?? '') : 'any'];
+  },
+  async revokeAccessToken({ params }, admin) {
+    const token = (await admin.list('listAccessTokens')).find(({ id }) => id === params.accessToken);
+    if (token?.type !== 'robot') return ['any'];
+    return [token.team === undefined ? 'mesh admin' : teamAdmin(token.team)];
+  },
   putCluster: ({ params }) => [{ role: 'admin', kind: 'cluster', name: params.cluster }],
   deleteCluster: ({ params }) => [{ role: 'admin', kind: 'cluster', name: params.cluster }],
   addClusterHost: ({ params }) => [{ role: 'admin', kind: 'cluster', name: params.cluster }],
