@@ -176,10 +176,11 @@ Seeds that failed at first, and are now [regressions](../test/mixed/regressions)
 
 async function passGate(): Promise<boolean> {
   save({});
-  await runFiles('failed', 'new');
-  await repeatFailedSeeds();
+  // The seeds come first. They find faults in any area, and each fix makes that area's files due again.
   await playNewSeeds();
+  await repeatFailedSeeds();
   await plantFaults();
+  await runFiles('failed', 'new');
   await runFiles('changed');
   await runCi();
   if (!table().every(isPassed)) return false;
