@@ -174,8 +174,17 @@ Seeds that failed at first, and are now [regressions](../test/mixed/regressions)
   );
 }
 
+/** The seeds need the packages in the checkout. Without minutes, `--stale` installs them and runs no test. */
+function installPackages(): void {
+  spawnSync(join(runner.checkout, 'scripts/test'), ['--stale', '0'], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+    cwd: runner.checkout,
+  });
+}
+
 async function passGate(): Promise<boolean> {
   save({});
+  installPackages();
   // The seeds come first. They find faults in any area, and each fix makes that area's files due again.
   await playNewSeeds();
   await repeatFailedSeeds();

@@ -7,8 +7,9 @@ import { GATE_PATH } from '../../../ledger/gate.ts';
 import { ALERTS, SmallRepository, VOLUMES, ZONES } from './small-repository.ts';
 
 const MAIN = join(import.meta.dirname, '../../../ledger/release.ts');
-/** The seed in the file `failing` fails. */
+/** The seed in the file `failing` fails. Like the real one, it needs the packages that `scripts/test` installs. */
 const SIMULATE = `#!/bin/sh
+[ -e node_modules ] || exit 1
 failures=; for seed; do [ "$seed" != "$(cat failing)" ] || failures='{"signature":"data survives","seeds":['$seed']}'; done
 printf '{\\n"virtualMinutes":60,"counts":{"API calls":100,"fault freeze":2},"failures":[%s]\\n}\\n' "$failures"
 `;
@@ -52,7 +53,7 @@ it('runs everything once, and ends with the recordings, a dated changelog and it
   expect(first).toMatchObject({
     status: 0,
     batches: 30,
-    steps: [VOLUMES, ALERTS, ZONES, 'planted data-lost', '.ci/run'],
+    steps: ['planted data-lost', VOLUMES, ALERTS, ZONES, '.ci/run'],
   });
   expect(first.stdout).toMatch(/^recorded$.*^cluster files +3 +0 +0 /ms);
   expect(read('CHANGELOG.md')).toMatch(/^## 1\.2\.3 \(\d{4}-\d\d-\d\d\)\n$/);
@@ -64,7 +65,7 @@ it('runs everything once, and ends with the recordings, a dated changelog and it
 it('runs only the area of a fix and CI again', () => {
   repository.commit({ [ALERTS]: 'failed' });
   const failed = runGate();
-  expect(failed).toMatchObject({ status: 1, steps: [VOLUMES, ALERTS, ZONES, 'planted data-lost'] });
+  expect(failed).toMatchObject({ status: 1, steps: ['planted data-lost', VOLUMES, ALERTS, ZONES] });
   expect(failed.stdout).not.toContain('recorded');
   repository.commit({ [ALERTS]: 'passed', 'agent/traffic/dns.ts': '' });
   expect(runGate()).toMatchObject({ status: 0, batches: 0, steps: [ALERTS, ZONES, '.ci/run'] });
@@ -79,7 +80,7 @@ it('counts no pass from before the candidate', () => {
   expect(runGate()).toMatchObject({
     status: 0,
     batches: 30,
-    steps: [VOLUMES, ALERTS, ZONES, 'planted data-lost', '.ci/run'],
+    steps: ['planted data-lost', VOLUMES, ALERTS, ZONES, '.ci/run'],
   });
 });
 

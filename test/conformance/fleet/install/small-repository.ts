@@ -6,6 +6,8 @@ import { LEDGER_PATH } from '../../../ledger/ledger.ts';
 
 /** Each test file contains the status of its one test. */
 const RUNNER = `#!/bin/sh
+touch node_modules
+[ "$1" = --file ] || exit 0
 status=$(cat "$2")
 [ "$status" != hangs ] || { touch ../started; exec sleep 600; }
 echo '{"testResults":[{"assertionResults":[{"title":"works","fullName":"it works","status":"'$status'"}]}]}' >"$SHOAL_TEST_REPORT"
