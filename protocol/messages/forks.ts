@@ -20,6 +20,8 @@ export const forks = {
     'These look like secrets, and the fork gets them because a Compose file has their values: {names}; to withhold them, move them to variables.',
   'forks.may-be-secrets':
     'The fork gets these variables, although their values look like secrets: {names}; to withhold them, store them as secrets.',
+  'forks.copies-variables':
+    'Plain variables with ordinary names are copied unchanged, even if they hold a password; to withhold one, store it as a secret.',
   'forks.cannot-copy':
     'Shoal cannot copy the data in {names}, and a fork never shares it with its source. To start without that data, use: shoal stack fork --allow-missing',
   'forks.starts-empty': 'The fork starts without the data in {names}.',

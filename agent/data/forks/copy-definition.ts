@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { noticeOf } from '../../../protocol/compose/notices.ts';
+import { notice, noticeOf } from '../../../protocol/compose/notices.ts';
 import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
@@ -121,7 +121,10 @@ function reportWritten(apps: readonly StackApp[], { apps: before, filter }: Copi
   const original = new Set(before.flatMap(variablesOf).map(({ value }) => value));
   const copied = apps.flatMap(variablesOf).filter((each) => original.has(each.value) && !filter.isKept(each));
   const namesOf = (test: (named: NamedValue) => boolean) => [...new Set(copied.filter(test).map(({ name }) => name))];
+  // No rule can tell a short password under an ordinary name from a setting.
+  const hasOthers = copied.some((each) => !looksSecret(each) && !hidesSecret(each));
   return [
+    ...(hasOthers ? [notice('note', msg('forks.copies-variables'))] : []),
     ...noticeOf('warning', namesOf(looksSecret), (names) => msg('forks.written-in-file', { names })),
     ...noticeOf('warning', namesOf(hidesSecret), (names) => msg('forks.may-be-secrets', { names })),
   ];

@@ -273,3 +273,14 @@ it('names the variables that it copies although their values look like secrets',
     expect(plan).toContain('although their values look like secrets: STRIPE;');
     expect(plan).not.toContain(key);
   }));
+
+it('says that it copies the other plain variables, if there are any', () =>
+  withShop({ hosts: 1 }, async (shop) => {
+    const planWith = async (variable: string) => {
+      await shop.stack.up({ ...services, web: `${services.web}, environment: [${variable}]` });
+      const { plan } = await shop.mesh.settle(shop.platform().forks.prepare('shop', { name: 'copy' }, context));
+      return JSON.stringify(plan.notices);
+    };
+    expect(await planWith('ADMIN_LOGIN=hunter2')).toContain('are copied unchanged');
+    expect(await planWith('ADMIN_PASSWORD=hunter2')).not.toContain('are copied unchanged');
+  }));
