@@ -40,11 +40,3 @@ export function notePortRoutes(session: Session, added: readonly Route[]): void 
   );
   session.info('note: alerts do not count the errors of TCP and UDP clients, so monitor the port from outside');
 }
-
-/** Says that a new HTTP route defeats an app's own address rules, unless the route has such rules itself. */
-export function noteAddressRules(session: Session, { protocol, internal, options }: Route): void {
-  if (protocol !== 'http' || internal || options?.policies?.some(({ allow }) => allow !== undefined)) return;
-  session.info(
-    'note: requests reach the app from a private address. If its image admits clients by address, repeat those rules with "shoal route policy --allow"',
-  );
-}

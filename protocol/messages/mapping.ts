@@ -89,8 +89,6 @@ export const mapping = {
     "{source} may admit or refuse clients by their address. But the ingress serves {ways}, so this service would see a private address for every client. Choose one: (1) Publish a TCP port other than 80 and 443, which keeps the address. (2) Give each route an allow policy in x-shoal.routes, or remove Traefik and let the ingress apply its labels. (3) Make the service read the client's address from X-Forwarded-For, or from the PROXY protocol on a TLS route, and set x-shoal.checkAccessRules to false.",
   'mapping.address-range':
     'On {ways}, every client has a private address, so the range in {source} may admit everyone; give the route an allow policy, or set x-shoal.checkAccessRules to false.',
-  'mapping.address-hidden':
-    "The ingress serves {ways}, so this service sees a private address in place of each client's address. Its own address rules must use X-Forwarded-For, or the PROXY protocol on a TLS route.",
   'mapping.proxy-rule':
     '{source} may restrict access to this service, but {ways} would serve it without that rule. Choose one: (1) Give each route an access policy in x-shoal.routes. (2) Route the name to the proxy that applies the rule. (3) To serve it to everyone, set x-shoal.checkAccessRules to false.',
   'mapping.bound-port-routed':

@@ -100,8 +100,9 @@ export const stacks = {
   'stacks.protected-route-removed':
     'The route {route} of {app} is removed, and its access policy with it, so check that no open route serves its requests.',
   'stacks.free-port': '{app} is published on port {port} in place of {address}.',
-  'stacks.default-route':
-    "{app} is the default route of the ingress, over HTTP and HTTPS. It sees a private address in place of each client's address, so its own address rules must use X-Forwarded-For.",
+  'stacks.default-route': '{app} is the default route of the ingress, over HTTP and HTTPS.',
+  'stacks.addresses-hidden':
+    'Behind this route, {app} sees a private address for every client. If its image admits clients by address, repeat those rules in an allow policy, or make them use X-Forwarded-For or the PROXY protocol.',
   'stacks.host-estimate': '{host} is only an estimate for {names}, because hosts are chosen when the deploy runs.',
   'stacks.together': '{names} run together on {host}, because they share volume "{volume}".',
   'stacks.pinned':

@@ -88,9 +88,10 @@ function stepLines(step: Step, paint: Paint): string[] {
       ? field
       : `${field}: ${from === undefined ? '' : `${from} -> `}${to ?? '(not set)'}`,
   );
-  const warnings = (plan?.notices ?? []).flatMap((notice) =>
-    notice.level === 'warning' ? `warning: ${formatNotice(notice)}` : [],
-  );
+  // Other notes are left out, but this one is about access.
+  const warnings = (plan?.notices ?? [])
+    .filter(({ level, codedDetail }) => level === 'warning' || codedDetail?.code === 'stacks.addresses-hidden')
+    .map((notice) => `${notice.level}: ${formatNotice(notice)}`);
   const risks = (plan?.risks ?? []).map(({ detail }) => `warning: ${detail}`);
   const texts = [...fields, ...notes, ...(loss ? [loss.text] : []), ...warnings, ...risks].map(printableLine);
   const details = [...texts, ...(plan ? [...stackPlanLines(plan, paint), ...reviewLines(plan, paint)] : [])];

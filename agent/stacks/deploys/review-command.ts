@@ -9,6 +9,7 @@ import { decideLocally } from '../../workloads/apps/local-decisions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { readLiveApp } from './core/overrides/app-fields.ts';
+import { describeHiddenAddresses } from './core/plan-routes.ts';
 import { mountRisks } from './core/review/mount-risks.ts';
 import { findTraps } from './core/traps/find-traps.ts';
 import type { StacksDeps } from './deps.ts';
@@ -64,6 +65,8 @@ function trapsOf(deps: StacksDeps, command: Reviewed, actor: Actor) {
   const dependencies = { before: current, after: current };
   const secrets = secretCodecOf(deps, stack);
   const traps = findTraps(draft, { stack, names, pruned: [], hosts, secrets, dependencies });
+  if (command.kind === 'route.put')
+    return [...traps, ...describeHiddenAddresses(draft, command).map((message) => ({ level: 'warning', message }))];
   if (command.kind !== 'app.deploy' && command.kind !== 'app.rollback') return traps;
   const appIn = (view: CatalogView) => {
     const live = readLiveApp(view, stack, command.app);

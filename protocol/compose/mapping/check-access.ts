@@ -42,7 +42,6 @@ export function checkAccess(
   const bypassing = added.filter((route) => !keepsOwnRule('proxy', route));
   if (ways.length > 0 && address) main.error(msg('mapping.address-rule', { source: address, ways }));
   else if (ways.length > 0 && range) main.warn(msg('mapping.address-range', { source: range, ways }));
-  else if (hiding.length > 0 && main.get('ports').isSet) main.note(msg('mapping.address-hidden', { ways }));
   if (bypassing.length > 0 && proxy)
     main.error(msg('mapping.proxy-rule', { source: proxy, ways: bypassing.map(formatRoute) }));
   warnOfBoundPorts(main, bypassing);

@@ -277,11 +277,4 @@ describe('the limits of a route', () => {
     expect(await notesOf(raw, 'tcp/5432:5432')).toContain('alerts do not count');
     expect(await notesOf(named, 'a.test:80')).not.toContain('alerts');
   });
-
-  it("include an image's address rules, for a new HTTP route without its own", async () => {
-    const guarded = { ...named, options: { ...defaultRouteOptions, policies: [{ allow: ['10.0.0.1'] }] } };
-    expect(await notesOf(named, 'a.test:80')).toContain('admits clients by address');
-    expect(await notesOf(named, 'a.test:80', 200)).not.toContain('note:');
-    expect(await notesOf(guarded, 'a.test:80')).not.toContain('note:');
-  });
 });

@@ -21,7 +21,7 @@ import type { PolicyFlags } from '../../flags/policy.ts';
 import { changePolicies, hasPolicyFlags, withPolicyFlags } from '../../flags/policy.ts';
 import { routeRequest } from '../../parse/route.ts';
 import { parseApp, parseAppFilter } from '../../parse/values.ts';
-import { noteAddressRules, notePortRoutes, printWarnings } from '../../route-warnings.ts';
+import { notePortRoutes, printWarnings } from '../../route-warnings.ts';
 import type { Session } from '../../session.ts';
 import type { ShortHelp } from '../../short-help.ts';
 import { withShortHelp } from '../../short-help.ts';
@@ -290,7 +290,6 @@ async function addRoute(
   if (session.options.json !== true) session.lines(session.options.quiet === true ? [body.id] : body.urls);
   printWarnings(session, [body]);
   if (status === 201) notePortRoutes(session, [body]);
-  if (status === 201) noteAddressRules(session, body);
   await noteDomain(session, body);
   noteCertificates(session, [body]);
 }

@@ -1,8 +1,9 @@
-import { msg } from '../../../../protocol/messages/message.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { SourceLocation, StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { NO_TIMEOUT_MS, type RouteRequest, routeLimits } from '../../../../protocol/schemas/traffic/route.ts';
 import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { keepsOwnRule } from '../../../../protocol/traffic/route-policies.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
@@ -98,6 +99,15 @@ export const isProtected = (put: Put | undefined): boolean => put?.options?.poli
 export const hasChanged = ({ before, view }: Draft, put: Put): boolean =>
   canonicalJson(readRoute(before, put) ?? null) !== canonicalJson(readRoute(view, put) ?? null);
 
+/** Tells the user when a route starts to hide the addresses of clients, because Shoal cannot see the address rules in an image. */
+export function describeHiddenAddresses({ before, view }: Pick<Draft, 'before' | 'view'>, put: Put): Message[] {
+  const isHiding = (records: CatalogView) => {
+    const route = readRoute(records, put);
+    return route !== undefined && !keepsOwnRule('address', route);
+  };
+  return isHiding(view) && !isHiding(before) ? [msg('stacks.addresses-hidden', { app: put.app })] : [];
+}
+
 /** Adds a route to the draft, on a free port if its address is taken and that is allowed. Returns the choice and its alternatives. */
 export function draftRoute(draft: Draft, wanted: WantedRoute, usedPorts: UsedPorts, autoPorts: boolean): RouteChoices {
   const { first, others, isFixed, address, at } = wanted;
@@ -128,5 +138,6 @@ export function draftRoute(draft: Draft, wanted: WantedRoute, usedPorts: UsedPor
   if (chosen !== first)
     draft.report('note', msg('stacks.free-port', { app: chosen.app, address, port: String(chosen.port) }), at);
   else if (!isFixed) draft.report('note', msg('stacks.default-route', { app: chosen.app }), at);
+  for (const message of describeHiddenAddresses(draft, chosen)) draft.report('note', message, at);
   return choices;
 }

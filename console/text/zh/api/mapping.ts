@@ -72,8 +72,6 @@ export const mapping = {
     '{source} 可能按地址允许或拒绝客户端。但 {ways} 由入口提供服务，因此该服务看到的每个客户端都是私有地址。请选择其一：(1) 发布 80 和 443 以外的 TCP 端口，以保留地址。(2) 在 x-shoal.routes 中为每条路由设置 allow 策略，或移除 Traefik，由入口应用其标签。(3) 让服务从 X-Forwarded-For 或 TLS 路由的 PROXY 协议读取客户端地址，并将 x-shoal.checkAccessRules 设为 false。',
   'mapping.address-range':
     '在 {ways} 上所有客户端都显示为私有地址，因此 {source} 中的地址范围可能放行所有人；请为路由添加 allow 策略，或将 x-shoal.checkAccessRules 设为 false。',
-  'mapping.address-hidden':
-    '{ways} 由入口提供服务，因此该服务看到的是私有地址，而不是客户端的地址。它自己的地址规则必须使用 X-Forwarded-For，或 TLS 路由的 PROXY 协议。',
   'mapping.proxy-rule':
     '{source} 可能限制对该服务的访问，但 {ways} 会在没有该规则的情况下提供它。请选择其一：(1) 在 x-shoal.routes 中为每条路由设置访问策略。(2) 将该域名路由到应用该规则的代理。(3) 如需向所有人开放，请将 x-shoal.checkAccessRules 设为 false。',
   'mapping.bound-port-routed':

@@ -79,8 +79,9 @@ export const stacks = {
   'stacks.clash': '{reason}\n如需改用空闲端口，请使用 shoal stack deploy --auto-ports。',
   'stacks.protected-route-removed': '{app} 的路由 {route} 及其访问策略将被删除；请确认没有开放的路由处理它的请求。',
   'stacks.free-port': '{app} 发布在端口 {port} 上，而不是 {address}。',
-  'stacks.default-route':
-    '{app} 是入口的默认路由，支持 HTTP 和 HTTPS。它看到的是私有地址，而不是客户端的地址，因此它自己的地址规则必须使用 X-Forwarded-For。',
+  'stacks.default-route': '{app} 是入口的默认路由，支持 HTTP 和 HTTPS。',
+  'stacks.addresses-hidden':
+    '在此路由之后，{app} 看到的每个客户端都是私有地址。如果它的镜像按地址放行客户端，请在 allow 策略中重复这些规则，或让它们使用 X-Forwarded-For 或 PROXY 协议。',
   'stacks.host-estimate': '{names} 所在的主机 {host} 只是预估，因为主机在部署运行时才选定。',
   'stacks.together': '{names} 共享卷“{volume}”，因此一起运行在 {host} 上。',
   'stacks.pinned':

@@ -316,6 +316,31 @@ it('prints a warning once for all services, and repeats no note about an unchang
   expect(await cli('up twice', { files })).not.toContain('is shipped');
 });
 
+it('says once that a new route hides the addresses of clients, whichever command adds it', async () => {
+  const countIn = async (...args: Parameters<typeof cli>) =>
+    (await cli(...args)).match(/sees a private address/g)?.length ?? 0;
+  const compose = (keys: string) => ({ files: { 'compose.yaml': `services: { web: { image: "test:1", ${keys} } }` } });
+  const routed = (name: string) => `x-shoal: { routes: ["${name}.test:80"] }`;
+  const entry = { input: 'stacks: { lan: { apps: { web: { routes: { c.test: { targetPort: 80 } } } } } }' };
+  const source = {
+    'app/compose.yaml': compose(routed('g')).files['compose.yaml'],
+    'mesh.yaml': 'stacks: { lan-apply: { source: { directory: app } } }',
+  };
+  const commands: Parameters<typeof cli>[] = [
+    ['deploy lan/web --image test:1 --route a.test:80'],
+    ['route add lan/web b.test:80'],
+    ['apply -f - --yes', entry],
+    ['up lan-file', compose(routed('d'))],
+    ['up lan-port', compose(`ports: ["8099:80"], ${routed('e')}`)],
+    ['apply -f mesh.yaml --yes', { files: source }],
+  ];
+  for (const command of commands)
+    expect.soft([await countIn(...command), await countIn(...command)], command[0]).toEqual([1, 0]);
+  expect(await countIn('up lan-port --yes', compose(`ports: ["8099:80"], ${routed('e')}, ${env('A=1')}`))).toBe(0);
+  expect(await countIn('route add lan/web f.test:80 --allow 10.0.0.0/8')).toBe(0);
+  expect(await countIn('route add lan/web tcp/6001:80')).toBe(0);
+});
+
 it('has one sentence for each trap', () => {
   expect(Object.values(traps).filter((text) => text.includes('. '))).toEqual([]);
 });

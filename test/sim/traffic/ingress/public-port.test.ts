@@ -41,7 +41,7 @@ it('gives a preview that link', () => {
 it('asks for no DNS record and no certificate for a name under .localhost', async () => {
   const output = await cli('route add shop/web shop.localhost:8000');
   expect(output).toContain('needs no DNS record');
-  expect(output).not.toMatch(/records to have|certificate|warning/);
+  expect(output).not.toMatch(/records to have|certificate|warning: (?!Behind this route)/);
   expect(await cli('setting show ingress')).not.toContain('*.shoal.localhost');
 });
 
