@@ -1,4 +1,5 @@
 /** Finds the access rules that a project shows. It only searches texts, so it errs on the side of finding one. */
+import { namesDockerResolver } from '../../traffic/docker-resolver.ts';
 import type { OwnRuleKind } from '../../traffic/route-policies.ts';
 import { type ConfigurationText, configurationTextsOf } from './configuration-texts.ts';
 import type { Context } from './context.ts';
@@ -8,8 +9,11 @@ import { publicPortOf } from './ports.ts';
 import { labelsOf } from './traefik-routers.ts';
 import { isTraefik } from './traefik-setup.ts';
 
-/** For each kind of rule, the key or file that has one. `range` has an address range whose purpose is unknown. */
-export type AccessRules = Readonly<Record<OwnRuleKind | 'range', string | undefined>>;
+/**
+ * For each kind of rule, the key or file that has one. `range` has an address range whose purpose is unknown, and `resolver` has the
+ * address of Docker's resolver.
+ */
+export type AccessRules = Readonly<Record<OwnRuleKind | 'range' | 'resolver', string | undefined>>;
 
 const LITERAL = String.raw`(\d{1,3}\.\d{1,3}\.|[\da-f]{1,4}:[\da-f]{0,4}:)`;
 const ADDRESS = String.raw`(${LITERAL}|\\?\$\{?[a-z])`;
@@ -67,9 +71,10 @@ const discovers = ({ services }: Context, service: Field): boolean =>
 
 function readService(context: Context, service: Field) {
   const variables = service.get('environment').entries();
+  const configuration = configurationTextsOf(context, [service], ['command', 'entrypoint']);
   const texts = [
     ...variables.filter(({ key }) => !NGINX_PROXY_VARIABLE.test(key)).map(textOf),
-    ...configurationTextsOf(context, [service], ['command', 'entrypoint']).map(cleaned),
+    ...configuration.map(cleaned),
   ];
   const mounts = service.get('volumes').items();
   const targets = mounts.map((mount) => ({ source: mount.at.key, text: mount.get('target').text() ?? '' }));
@@ -83,6 +88,7 @@ function readService(context: Context, service: Field) {
     texts,
     address,
     guard,
+    resolver: configuration.find(({ text }) => namesDockerResolver(text))?.source,
     backends: new Set(lines.flatMap((line) => line.split(/[^\w.-]+/))),
     isDiscovering: discovers(context, service),
     /** What the service tells a proxy. */
@@ -117,7 +123,7 @@ export function findAccessRules(context: Context, traefikRules: ReadonlyMap<Fiel
   const forwarded = all.filter(({ address, texts }) => address && sourceOf(texts, READS_FORWARDED));
   return new Map(
     all.map((own) => {
-      const { service, isDiscovering } = own;
+      const { service, isDiscovering, resolver } = own;
       const address =
         own.address ??
         (isDiscovering ? (inLabels ?? unreadMiddlewareOf(own, labels)) : undefined) ??
@@ -130,7 +136,7 @@ export function findAccessRules(context: Context, traefikRules: ReadonlyMap<Fiel
         traefikRules.get(service)?.at.key;
       // A proxy applies its own labels, and a service on port 80 has no proxy in front of it.
       const isFront = isDiscovering || publicPortOf(service, 80) !== undefined;
-      return [service, { address, proxy: isFront ? undefined : proxy, range: sourceOf(own.texts, RANGE) }];
+      return [service, { address, proxy: isFront ? undefined : proxy, range: sourceOf(own.texts, RANGE), resolver }];
     }),
   );
 }

@@ -376,3 +376,27 @@ it("warns of Docker's resolver only in a mesh without teams", () =>
     await own.addTeam('blue');
     expect(await isWarned('127.0.0.11')).toBe(false);
   }));
+
+it("warns of Docker's resolver in a file, once", () =>
+  onMesh({ hosts: 1 }, async (own) => {
+    const { stacks: api, run } = own.host(1).platform;
+    const RESOLVER = 'resolver 127.0.0.11;';
+    const withFile = (mount: string, text: string): StackRequest => {
+      const service = `{ image: "test:1", volumes: ["${mount}"] }`;
+      return { compose: { files: { 'compose.yaml': `services: { web: ${service} }`, 'conf/a.conf': text } } };
+    };
+    const isWarned = async (request: StackRequest) =>
+      JSON.stringify(await own.settle(api.plan('proxy', request, context))).includes('traps.docker-resolver');
+    expect.soft(await isWarned(withFile('./conf/a.conf:/a.conf:ro', RESOLVER))).toBe(true);
+    expect.soft(await isWarned(withFile('./conf:/conf', RESOLVER))).toBe(true);
+    expect(await isWarned(withFile('./conf/a.conf:/a.conf:ro', `# ${RESOLVER}`))).toBe(false);
+
+    const request = withFile('./conf/a.conf:/a.conf:ro', RESOLVER);
+    await deployed(own, 1, await own.settle(api.deployCommand('proxy', request, context)));
+    expect(await isWarned(request)).toBe(false);
+
+    const spec = { image: 'test:1', files: [{ path: '/a.conf', content: RESOLVER }] };
+    const command = { kind: 'app.deploy', stack: 'solo', app: 'web', cluster: 'default', spec } as const;
+    const { warnings } = await own.settle(run(command, context));
+    expect(warnings).toMatchObject([{ codedDetail: { code: 'traps.docker-resolver' } }]);
+  }));

@@ -1,6 +1,8 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
+import { DOCKER_RESOLVER_LABEL, namesDockerResolver } from '../../../../../protocol/traffic/docker-resolver.ts';
 import { teamRecords } from '../../../../foundation/access/records.ts';
 import { networkRecords } from '../../../../traffic/network/records.ts';
+import { readChunks } from '../../../../workloads/apps/core/file-chunks.ts';
 import { serverOf } from '../database-servers.ts';
 import type { Subject, Trap } from './trap.ts';
 
@@ -30,8 +32,22 @@ const isIsolated = ({ spec, view }: Subject) =>
 export const isolationEnded: Trap = (app, old) =>
   isIsolated(old) && !isIsolated(app) && msg('traps.isolation-ended', { name: app.name });
 
+function fileTextOf({ app, name, view }: Subject, sha256: string): string {
+  const chunks = readChunks({ stack: app.stack, app: name, sha256 }, (key) => view.get(key)) ?? [];
+  return chunks.map(({ value }) => atob(value.contentBase64)).join('');
+}
+
+function usesDockerResolver(app: Subject): boolean {
+  const { labels = {}, env = {}, command = [], files = [] } = app.spec;
+  return (
+    DOCKER_RESOLVER_LABEL in labels ||
+    [...Object.values(env), ...command].some(namesDockerResolver) ||
+    files.some(({ sha256 }) => namesDockerResolver(fileTextOf(app, sha256)))
+  );
+}
+
 /** In a mesh with teams, the queries for Docker's resolver go to Shoal's. */
-export const dockerResolverUsed: Trap = ({ name, spec, view }) =>
-  [...Object.values(spec.env ?? {}), ...(spec.command ?? [])].some((text) => /\b127\.0\.0\.11\b/.test(text)) &&
-  view.list(teamRecords.prefix()).length === 0 &&
-  msg('traps.docker-resolver', { name });
+export const dockerResolverUsed: Trap = (app) =>
+  usesDockerResolver(app) &&
+  app.view.list(teamRecords.prefix()).length === 0 &&
+  msg('traps.docker-resolver', { name: app.name });
