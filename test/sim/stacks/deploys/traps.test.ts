@@ -316,6 +316,31 @@ it('prints a warning once for all services, and repeats no note about an unchang
   expect(await cli('up twice', { files })).not.toContain('is shipped');
 });
 
+it('says once that a new route hides the addresses of clients, whichever command adds it', async () => {
+  const countIn = async (...args: Parameters<typeof cli>) =>
+    (await cli(...args)).match(/sees a private address/g)?.length ?? 0;
+  const compose = (keys: string) => ({ files: { 'compose.yaml': `services: { web: { image: "test:1", ${keys} } }` } });
+  const routed = (name: string) => `x-shoal: { routes: ["${name}.test:80"] }`;
+  const entry = { input: 'stacks: { lan: { apps: { web: { routes: { c.test: { targetPort: 80 } } } } } }' };
+  const source = {
+    'app/compose.yaml': compose(routed('g')).files['compose.yaml'],
+    'mesh.yaml': 'stacks: { lan-apply: { source: { directory: app } } }',
+  };
+  const commands: Parameters<typeof cli>[] = [
+    ['deploy lan/web --image test:1 --route a.test:80'],
+    ['route add lan/web b.test:80'],
+    ['apply -f - --yes', entry],
+    ['up lan-file', compose(routed('d'))],
+    ['up lan-port', compose(`ports: ["8099:80"], ${routed('e')}`)],
+    ['apply -f mesh.yaml --yes', { files: source }],
+  ];
+  for (const command of commands)
+    expect.soft([await countIn(...command), await countIn(...command)], command[0]).toEqual([1, 0]);
+  expect(await countIn('up lan-port --yes', compose(`ports: ["8099:80"], ${routed('e')}, ${env('A=1')}`))).toBe(0);
+  expect(await countIn('route add lan/web f.test:80 --allow 10.0.0.0/8')).toBe(0);
+  expect(await countIn('route add lan/web tcp/6001:80')).toBe(0);
+});
+
 it('has one sentence for each trap', () => {
   expect(Object.values(traps).filter((text) => text.includes('. '))).toEqual([]);
 });
@@ -350,4 +375,28 @@ it("warns of Docker's resolver only in a mesh without teams", () =>
     expect(await isWarned('127.0.0.110')).toBe(false);
     await own.addTeam('blue');
     expect(await isWarned('127.0.0.11')).toBe(false);
+  }));
+
+it("warns of Docker's resolver in a file, once", () =>
+  onMesh({ hosts: 1 }, async (own) => {
+    const { stacks: api, run } = own.host(1).platform;
+    const RESOLVER = 'resolver 127.0.0.11;';
+    const withFile = (mount: string, text: string): StackRequest => {
+      const service = `{ image: "test:1", volumes: ["${mount}"] }`;
+      return { compose: { files: { 'compose.yaml': `services: { web: ${service} }`, 'conf/a.conf': text } } };
+    };
+    const isWarned = async (request: StackRequest) =>
+      JSON.stringify(await own.settle(api.plan('proxy', request, context))).includes('traps.docker-resolver');
+    expect.soft(await isWarned(withFile('./conf/a.conf:/a.conf:ro', RESOLVER))).toBe(true);
+    expect.soft(await isWarned(withFile('./conf:/conf', RESOLVER))).toBe(true);
+    expect(await isWarned(withFile('./conf/a.conf:/a.conf:ro', `# ${RESOLVER}`))).toBe(false);
+
+    const request = withFile('./conf/a.conf:/a.conf:ro', RESOLVER);
+    await deployed(own, 1, await own.settle(api.deployCommand('proxy', request, context)));
+    expect(await isWarned(request)).toBe(false);
+
+    const spec = { image: 'test:1', files: [{ path: '/a.conf', content: RESOLVER }] };
+    const command = { kind: 'app.deploy', stack: 'solo', app: 'web', cluster: 'default', spec } as const;
+    const { warnings } = await own.settle(run(command, context));
+    expect(warnings).toMatchObject([{ codedDetail: { code: 'traps.docker-resolver' } }]);
   }));
