@@ -3,7 +3,7 @@ import { globSync, readFileSync, statSync } from 'node:fs';
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Answers, Machine } from '../../cluster/fleet/install/machine.ts';
-import { readGuide } from '../../framework/guide.ts';
+import { gettingStartedWithoutSsh } from '../../framework/guide.ts';
 import { type ClusterOptions, RealCluster } from '../../framework/real-cluster.ts';
 import { startOutside } from './outside.ts';
 
@@ -67,7 +67,7 @@ export async function startSite({ images, files, ...options }: SiteOptions) {
   ];
   const fill = (line: string) => values.reduce((text, [from, to]) => text.replace(from, to), line);
 
-  const { steps } = readGuide('docs/start/getting-started.md');
+  const steps = gettingStartedWithoutSsh();
   /** Runs a step of the getting-started guide on the first machine. */
   const getStarted = async (number: number) => {
     let output = '';

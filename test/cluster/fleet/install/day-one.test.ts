@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
 import { Forge } from '../../../framework/forge.ts';
-import { readGuide } from '../../../framework/guide.ts';
+import { gettingStartedWithoutSsh } from '../../../framework/guide.ts';
 import { exposeOnHost } from '../../../framework/port-forward.ts';
 import { RealCluster, spawnInCluster } from '../../../framework/real-cluster.ts';
 import { startVotingTraffic } from '../../../framework/voting-traffic.ts';
@@ -23,7 +23,7 @@ const SLOW = { timeout: 300_000, interval: 500 };
 const read = (file: string) => readFileSync(resolve(import.meta.dirname, '../../../..', file), 'utf8');
 const example = (file: string) => read(`examples/voting/${file}`);
 
-const { steps } = readGuide('docs/start/getting-started.md');
+const steps = gettingStartedWithoutSsh();
 
 let cluster: RealCluster;
 let first: Machine;
