@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
+import { GROUPS, selectedOf } from './test/apps/groups.ts';
 import { quickSet } from './test/quick-set.ts';
 
 // Tests download nothing from the makers of Node.js, so the releases that they build use the installed copy.
@@ -41,13 +42,12 @@ function filesOf(level: string): { include: string[]; exclude?: string[] } {
   return { include: all };
 }
 
-/** The test of a guide runs only if `SHOAL_APPS` is `all` or names it. */
+/** A file of the level `apps` runs only if `SHOAL_APPS` selects its guide, or one of its applications. */
 function unselectedApps(): string[] {
-  const [names, guides] = [(process.env.SHOAL_APPS ?? '').split(','), ['week-two', 'bad-week']];
-  if (names.includes('all')) return [];
-  const files = guides.filter((name) => !names.includes(name));
-  if (names.every((name) => guides.includes(name))) files.push('apps');
-  return files.map((name) => `test/apps/${name}.test.ts`);
+  const files = { ...GROUPS, 'week-two': ['week-two'], 'bad-week': ['bad-week'] };
+  return Object.entries(files).flatMap(([file, names]) =>
+    selectedOf(names).length > 0 ? [] : `test/apps/${file}.test.ts`,
+  );
 }
 
 export default defineConfig({

@@ -223,7 +223,7 @@ export const features: Readonly<Record<string, Feature>> = {
     guide: 'deploy/compose.md',
     commands: ['up', 'stack'],
     real: 'cluster/stacks/differential/compose: containers on three hosts',
-    underFaults: 'apps/apps: keeps its data through a power cut of all hosts',
+    underFaults: 'apps/servers: keeps its data through a power cut of all hosts',
     mixed: ['deploy-compose', 'roll-back-stack', 'rename-stack', 'undelete-stack', 'promote'],
     notTried: "The official images. The tests build their own from Debian's and conda-forge's programs",
   },

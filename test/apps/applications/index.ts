@@ -1,5 +1,7 @@
+import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import type { Application } from '../application.ts';
+import { GROUPS } from '../groups.ts';
 import { bind } from './bind.ts';
 import { etcd, etcdReplicas } from './etcd.ts';
 import { gitea } from './gitea.ts';
@@ -37,7 +39,8 @@ const APPLICATIONS = [
 /** Selects applications by a comma-separated list of names, or `all`. Those whose images cannot be built here are `leftOut`. */
 export function selectApplications(list: string): { selected: Application[]; leftOut: Application[] } {
   const known = APPLICATIONS.map(({ name }) => name);
-  const names = list === 'all' ? known : list.split(',').filter((name) => name !== 'week-two' && name !== 'bad-week');
+  assert.deepEqual(Object.values(GROUPS).flat().sort(), known.toSorted(), 'each application needs a group');
+  const names = list === 'all' ? known : list.split(',');
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new Error(`Unknown application '${unknown}'. Choose from: ${known.sort().join(', ')}`);

@@ -5,28 +5,40 @@ import type { RealHost } from '../framework/real-host.ts';
 import type { Application, DataCheck } from './application.ts';
 import { selectApplications } from './applications/index.ts';
 import { adopt, pullWithoutShoal, succeed } from './docker-compose.ts';
+import { selectedOf } from './groups.ts';
 import { type Container, createSite, eventually, IMAGE, imagesOf, Project } from './project.ts';
 
-/** All applications share one cluster, and go through each step together. See README.md. */
-const { selected: named, leftOut } = selectApplications(process.env.SHOAL_APPS ?? 'etcd,wordpress');
 /** If set, Docker Compose starts the applications, and Shoal adopts them from their `files` or from their `containers`. */
 const adoptsFrom = process.env.SHOAL_APPS_ADOPT;
-const selected = named.filter(({ needsSwarm }) => !(adoptsFrom && needsSwarm));
 const NEW_TAG_SUFFIX = '-r1';
 
+// Each file of this level has a process of its own.
+let selected: readonly Application[];
 let cluster: RealCluster;
 /** The applications that have passed all tests so far, each with the checks of all that it has stored. */
 const passing = new Map<Application, { readonly project: Project; readonly checks: DataCheck[] }>();
 
-beforeAll(async () => {
+/** Defines the tests of some applications. They share one cluster, and go through each step together. See README.md. */
+export function testApplications(names: readonly string[]): void {
+  const { selected: named, leftOut } = selectApplications(selectedOf(names).join(','));
+  selected = named.filter(({ needsSwarm }) => !(adoptsFrom && needsSwarm));
+  for (const { name } of leftOut) it.todo(`the application ${name}: its image needs micromamba`);
+  beforeAll(startCluster);
+  afterAll(() => cluster?.down());
+  describeStart();
+  describeDeploys();
+  describeFaults();
+  describeOwnCases();
+}
+
+async function startCluster(): Promise<void> {
   cluster = await RealCluster.up({ purpose: 'a', hosts: 3, memory: '4g' });
   const images = await imagesOf(selected);
   const site = await createSite(cluster, [...images, ...images.map((image) => image + NEW_TAG_SUFFIX)]);
   if (adoptsFrom) await pullWithoutShoal(cluster, cluster.host(1), images);
   for (const application of selected)
     passing.set(application, { project: await Project.create(site, application), checks: [] });
-});
-afterAll(() => cluster?.down());
+}
 
 const waitUntilServing = (project: Project) =>
   eventually(`${project.application.name} to serve`, () => project.application.probe(project));
@@ -96,105 +108,111 @@ async function powerOn(hosts: readonly RealHost[]): Promise<void> {
   await waitForStatus('alive', cluster.hosts, cluster.hosts);
 }
 
-for (const { name } of leftOut) it.todo(`the application ${name}: its image needs micromamba`);
-
-describe(adoptsFrom ? 'runs with Docker Compose' : 'comes up and does its job', () => {
-  stepOfEach(async (project) => {
-    project.runsEverywhere = !adoptsFrom;
-    await (adoptsFrom ? succeed(project, 'docker-compose', 'up', '--detach') : project.deploy());
-    await waitUntilServing(project);
-    await project.application.setUp?.(project);
-  });
-});
-
-if (adoptsFrom === 'files')
-  describe('is adopted from its files', () => {
+function describeStart(): void {
+  describe(adoptsFrom ? 'runs with Docker Compose' : 'comes up and does its job', () => {
     stepOfEach(async (project) => {
-      assert.match(await adopt(project), /from \S+compose\.yaml\n/);
-      project.runsEverywhere = true;
+      project.runsEverywhere = !adoptsFrom;
+      await (adoptsFrom ? succeed(project, 'docker-compose', 'up', '--detach') : project.deploy());
+      await waitUntilServing(project);
+      await project.application.setUp?.(project);
     });
   });
 
-if (adoptsFrom === 'containers')
-  describe('is adopted without its files', () => {
+  if (adoptsFrom === 'files')
+    describe('is adopted from its files', () => {
+      stepOfEach(async (project) => {
+        assert.match(await adopt(project), /from \S+compose\.yaml\n/);
+        project.runsEverywhere = true;
+      });
+    });
+
+  if (adoptsFrom === 'containers')
+    describe('is adopted without its files', () => {
+      stepOfEach(async (project) => {
+        await succeed(project, 'mv', 'compose.yaml', 'lost');
+        assert.match(await adopt(project), /from its containers/);
+      });
+    });
+
+  if (adoptsFrom === 'containers')
+    describe('keeps its data when its own files are deployed', () => {
+      stepOfEach(async (project) => {
+        await succeed(project, 'mv', 'lost', 'compose.yaml');
+        await project.deploy('--yes');
+        project.runsEverywhere = true;
+      });
+    });
+}
+
+function describeDeploys(): void {
+  describe('keeps its containers and data through a redeploy', () => {
     stepOfEach(async (project) => {
-      await succeed(project, 'mv', 'compose.yaml', 'lost');
-      assert.match(await adopt(project), /from its containers/);
+      const ids = async () => (await project.containers()).map(({ id }) => id).sort();
+      const before = await ids();
+      await project.deploy();
+      assert.deepEqual(await ids(), before);
     });
   });
 
-if (adoptsFrom === 'containers')
-  describe('keeps its data when its own files are deployed', () => {
+  describe('keeps its data through an upgrade', () => {
     stepOfEach(async (project) => {
-      await succeed(project, 'mv', 'lost', 'compose.yaml');
-      await project.deploy('--yes');
-      project.runsEverywhere = true;
+      await project.edit('compose.yaml', IMAGE, `$&${NEW_TAG_SUFFIX}`);
+      await project.deploy();
+      await eventually('the new images', async () => {
+        for (const { service, tag } of await project.containers())
+          assert(tag.endsWith(NEW_TAG_SUFFIX), `${service} has the tag ${tag}`);
+      });
     });
   });
+}
 
-describe('keeps its containers and data through a redeploy', () => {
-  stepOfEach(async (project) => {
-    const ids = async () => (await project.containers()).map(({ id }) => id).sort();
-    const before = await ids();
-    await project.deploy();
-    assert.deepEqual(await ids(), before);
-  });
-});
-
-describe('keeps its data through an upgrade', () => {
-  stepOfEach(async (project) => {
-    await project.edit('compose.yaml', IMAGE, `$&${NEW_TAG_SUFFIX}`);
-    await project.deploy();
-    await eventually('the new images', async () => {
-      for (const { service, tag } of await project.containers())
-        assert(tag.endsWith(NEW_TAG_SUFFIX), `${service} has the tag ${tag}`);
-    });
-  });
-});
-
-describe('keeps its data through a drain', () => {
-  it('moves every service with data to another host', async () => {
-    const unmoved = new Set(dataServices());
-    while (unmoved.size > 0) {
-      const { host, held } = await busiestHost(unmoved);
-      await shoal('host', 'drain', host.name, '--move-volumes', '--wait');
-      for (const list of held) {
-        assert(!isAnyOn(host, await list()), `${host.name} still runs a service with data`);
-        unmoved.delete(list);
+function describeFaults(): void {
+  describe('keeps its data through a drain', () => {
+    it('moves every service with data to another host', async () => {
+      const unmoved = new Set(dataServices());
+      while (unmoved.size > 0) {
+        const { host, held } = await busiestHost(unmoved);
+        await shoal('host', 'drain', host.name, '--move-volumes', '--wait');
+        for (const list of held) {
+          assert(!isAnyOn(host, await list()), `${host.name} still runs a service with data`);
+          unmoved.delete(list);
+        }
+        await shoal('host', 'uncordon', host.name);
       }
-      await shoal('host', 'uncordon', host.name);
-    }
+    });
+    stepOfEach();
   });
-  stepOfEach();
-});
 
-describe('keeps its data through a power cut of one host', () => {
-  it('boots the host with the most data again after the others have declared it dead', async () => {
-    const { host } = await busiestHost(dataServices());
-    await cluster.script('off', host.name);
-    await waitForStatus(
-      'dead',
-      [host],
-      cluster.hosts.filter((other) => other !== host),
-    );
-    await powerOn([host]);
+  describe('keeps its data through a power cut of one host', () => {
+    it('boots the host with the most data again after the others have declared it dead', async () => {
+      const { host } = await busiestHost(dataServices());
+      await cluster.script('off', host.name);
+      await waitForStatus(
+        'dead',
+        [host],
+        cluster.hosts.filter((other) => other !== host),
+      );
+      await powerOn([host]);
+    });
+    stepOfEach();
   });
-  stepOfEach();
-});
 
-describe('keeps its data through a power cut of all hosts', () => {
-  it('forms the mesh again', async () => {
-    await Promise.all(cluster.hosts.map(({ name }) => cluster.script('off', name)));
-    await powerOn(cluster.hosts);
+  describe('keeps its data through a power cut of all hosts', () => {
+    it('forms the mesh again', async () => {
+      await Promise.all(cluster.hosts.map(({ name }) => cluster.script('off', name)));
+      await powerOn(cluster.hosts);
+    });
+    stepOfEach();
   });
-  stepOfEach();
-});
+}
 
-for (const application of selected.toSorted((a, b) => Number(a.cutsPower ?? 0) - Number(b.cutsPower ?? 0))) {
-  const { name, cases, cutsPower } = application;
-  // Several cases edit a mounted directory and deploy it, which copies nothing to an adopted one.
-  if (cases === undefined || adoptsFrom) continue;
-  describe(name, { concurrent: !cutsPower }, () => {
-    for (const [title, action] of Object.entries(cases)) step(application, title, action);
-  });
+function describeOwnCases(): void {
+  for (const application of selected.toSorted((a, b) => Number(a.cutsPower ?? 0) - Number(b.cutsPower ?? 0))) {
+    const { name, cases, cutsPower } = application;
+    // Several cases edit a mounted directory and deploy it, which copies nothing to an adopted one.
+    if (cases === undefined || adoptsFrom) continue;
+    describe(name, { concurrent: !cutsPower }, () => {
+      for (const [title, action] of Object.entries(cases)) step(application, title, action);
+    });
+  }
 }

@@ -1,0 +1,4 @@
+import { GROUPS } from './groups.ts';
+import { testApplications } from './test-applications.ts';
+
+testApplications(GROUPS.queues);
