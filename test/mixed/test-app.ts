@@ -267,3 +267,6 @@ export const buildFilesOf = ({ name }: Release) => ({
 
 /** A namespace that is not named after a stack. If a team took the name of a future stack, that stack could not build. */
 export const SHARED_NAMESPACE = 'shared';
+
+/** Checks whether a repository is in the mesh's or a team's cache of upstream images. */
+export const isUpstreamCache = (repository: string): boolean => /(^|\/)docker\.io\//.test(repository);

@@ -45,7 +45,8 @@ export async function checkFailedVisit(
   if (domain !== undefined && !routes.some(({ urls }) => urls.some((url) => URL.parse(url)?.hostname === domain)))
     return;
   const { state } = (await run.client('admin', host).get('getApp', { params: { stack, app } })) ?? {};
-  if (state !== 'active' || mayBeDown(run, path, servedMs, via)) return;
+  if (state !== 'active' || (await wasRemoved(run, stack, app, servedMs)) || mayBeDown(run, path, servedMs, via))
+    return;
   const work = run.mesh.running.map(({ kind }) => kind).sort();
   run.journal.fail(
     'visitors are served',
@@ -54,11 +55,17 @@ export async function checkFailedVisit(
   );
 }
 
-/** Asks every member, because a container can stop before all of them know that a deploy has removed its app. */
-async function isBeingDeleted(run: Run, stack: string, app: string): Promise<boolean> {
-  const stateOn = async (host: string) =>
-    (await run.client('admin', host).get('getApp', { params: { stack, app } }))?.state;
-  return (await Promise.all(run.members.map(stateOn))).includes('deleting');
+/**
+ * Checks whether a deploy has removed an app since some time. The next deploy may have created it again already.
+ * It asks every member, because a container can stop before all of them know of the removal.
+ */
+async function wasRemoved(run: Run, stack: string, app: string, sinceMs: number): Promise<boolean> {
+  const found = await Promise.all(
+    run.members.map((host) => run.client('admin', host).get('getApp', { params: { stack, app } })),
+  );
+  return found.some(
+    (each) => each !== undefined && (each.state === 'deleting' || Date.parse(each.createdAt) > sinceMs),
+  );
 }
 
 /** Returns a check that no app loses more replicas than users have allowed with `maxUnavailable`, which is 0 by default. */
@@ -99,7 +106,7 @@ export function watchReplicas(run: Run): (containers: readonly DockerContainer[]
       );
       const isRaised = changesWithin(numbers.size < wanted ? CRASH_MS : 0) > 1;
       const isShort = left < wanted - allowed && !isRaised;
-      if (isShort && !(await isBeingDeleted(run, stack, app)) && !mayBeDown(run, path, sinceMs))
+      if (isShort && !(await wasRemoved(run, stack, app, sinceMs)) && !mayBeDown(run, path, sinceMs))
         journal.fail(
           'visitors are served',
           'too few replicas are available',

@@ -3,7 +3,7 @@
 
 import type { RouteName } from '../../../protocol/api-client.ts';
 import type { Sent } from '../client.ts';
-import { ADOPTABLE_VOLUME, DATABASE, PASSING_USER, SHARED_NAMESPACE } from '../test-app.ts';
+import { ADOPTABLE_VOLUME, DATABASE, isUpstreamCache, PASSING_USER, SHARED_NAMESPACE } from '../test-app.ts';
 import { addressOf, factOf, factsOfCompose, policyOf } from './inventory.ts';
 
 export interface Changes {
@@ -258,8 +258,9 @@ const ofOwner = (name: string): Changes => ({
 });
 
 const meshRows: Rows = {
+  // The next deploy of an upstream image puts it into the cache again.
   deleteImage: ({ params: { repository, reference } }) =>
-    reference.includes(':')
+    reference.includes(':') || isUpstreamCache(repository)
       ? { may: [`mesh image ${repository} *`] }
       : { sets: { [`mesh image ${repository} ${reference}`]: undefined } },
   deleteRepository: ({ params: { repository } }) => ({

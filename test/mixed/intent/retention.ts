@@ -1,7 +1,7 @@
 // The documented rules by which something goes, or changes, without a request. Few runs are long enough for the rules that take a day.
 
 import type { ApiItem } from '../../../protocol/api-client.ts';
-import { stacks } from '../test-app.ts';
+import { isUpstreamCache, stacks } from '../test-app.ts';
 import { keysOf, matches } from './inventory.ts';
 import type { Period } from './period.ts';
 
@@ -66,7 +66,7 @@ const versionMayGo: Rule = (period, [stack, , app, , number]) => {
 const imageMayGo: Rule = (period, [, , repository = '', tag = '']) => {
   if (repository.endsWith('/web')) return true;
   // The cache of an upstream registry drops what has not been used for days.
-  if (repository.startsWith('docker.io/') && haveDaysPassed(period)) return true;
+  if (isUpstreamCache(repository) && haveDaysPassed(period)) return true;
   const hasRule = ({ facts }: Period['before']) => facts.has(`mesh immutable-tags ${repository}`);
   if (tag.startsWith('v') && [period.before, period.after].every(hasRule)) return false;
   const kept = keysOf(period.after.facts, `mesh image ${repository} *`).length;

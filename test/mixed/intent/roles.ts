@@ -105,11 +105,12 @@ const rows: Rows = {
   ],
   async setOwner({ params: { kind, name }, body }, admin) {
     if (kind === 'domain' || body === undefined) return ['mesh admin'];
-    const { owned = [] } = (await admin.get('getTeam', { params: { team: body.team } })) ?? {};
+    const teams = await admin.list('listTeams');
+    const owner = teams.find(({ owned }) => owned.some((each) => each.kind === kind && each.name === name));
     // A developer can claim a free name, and ask for one that their team has already.
-    const isClaim = body.from === null || owned.some((each) => each.kind === kind && each.name === name);
-    const ofOwner: Demand[] = isClaim ? [] : [{ role: 'admin', kind: kind as Kind, name }];
-    return [{ role: 'developer', kind: 'team', name: body.team }, ...ofOwner, 'any'];
+    const isClaim = body.from === null || owner === undefined || owner.name === body.team;
+    const ofOwner: Demand = { role: isClaim ? 'developer' : 'admin', kind: kind as Kind, name };
+    return [{ role: 'developer', kind: 'team', name: body.team }, ofOwner, 'any'];
   },
   putTeam: ({ params }) => [teamAdmin(params.team), 'any'],
   putTeamMember: ({ params }) => [teamAdmin(params.team)],

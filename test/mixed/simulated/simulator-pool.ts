@@ -6,8 +6,8 @@ import type { Scenario } from '../scenario.ts';
 
 /** A killed agent is not always freed, so a process is replaced after this many runs. */
 const RUNS_PER_PROCESS = 150;
-/** A run whose virtual clock stands still for this long in real time is in an endless loop. */
-const STALL_MS = 90_000;
+/** A run whose virtual clock stands still for this long in real time is in an endless loop. A busy machine can starve one for minutes. */
+const STALL_MS = 600_000;
 
 export const ENDLESS_LOOP = 'no defect: endless loop';
 
