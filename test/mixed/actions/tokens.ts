@@ -5,7 +5,7 @@ import { hasPassingUser, sentBy } from './teams.ts';
 const YEAR_MS = 365 * 86_400_000;
 
 /** The release's name is new in each step. */
-const nameOf = ({ release }: Turn) => `${TOKEN_PREFIX}${release.name.toLowerCase()}`;
+const nameOf = ({ release }: Turn) => `${TOKEN_PREFIX}${release.name.replaceAll('.', '-')}`;
 
 const keepSecret =
   ({ run }: Turn) =>

@@ -58,6 +58,10 @@ const ofDatabase = (stack: string) => [
 
 const ofVolumesOfDatabase = (stack: string) => [`${stack} volume ${[...DATA_VOLUMES, ADOPTABLE_VOLUME].join('|')}`];
 
+/** What goes with a deleted volume. Another request can create one of the same name before the next inventory. */
+const partsOf = (volume: string) => [`${volume} old-copy *`, `${volume} setting *`];
+const withParts = (volume: string) => [volume, ...partsOf(volume)];
+
 /** Everything of a stack but its volumes. */
 const ofStack = (stack: string) => [
   ...ofDeploy(stack, '*'),
@@ -102,7 +106,11 @@ const stackRows: Rows = {
     },
   }),
   deleteStack: ({ params: { stack }, query: { volumes, purge, sourceOnly } = {} }) => ({
-    may: [`${stack} bin`, ...(purge || sourceOnly ? ofStack(stack) : []), ...(volumes ? [`${stack} volume *`] : [])],
+    may: [
+      `${stack} bin`,
+      ...(purge || sourceOnly ? ofStack(stack) : []),
+      ...(volumes ? withParts(`${stack} volume *`) : []),
+    ],
   }),
   undeleteStack: ({ params: { stack } }) => ({ sets: { [`${stack} bin`]: undefined } }),
   actOnStack: ({ params: { stack, verb } }) => (verb === 'restart' ? { may: [`${stack} app * runs version`] } : {}),
@@ -169,7 +177,10 @@ const appRows: Rows = {
 
 const dataRows: Rows = {
   createVolume: ({ params: { stack }, body }) => ({ may: [`${stack} volume ${body.name}`] }),
-  deleteVolume: ({ params: { stack, volume } }) => ({ sets: { [`${stack} volume ${volume}`]: undefined } }),
+  deleteVolume: ({ params: { stack, volume } }) => ({
+    may: partsOf(`${stack} volume ${volume}`),
+    sets: { [`${stack} volume ${volume}`]: undefined },
+  }),
   updateVolume: ({ params: { stack, volume }, body }) => ({
     sets: {
       [`${stack} volume ${volume} setting standby`]: body?.standbyIntervalMs || undefined,
@@ -205,9 +216,7 @@ const dataRows: Rows = {
       ...ofDatabase(stack),
       `${stack} database ${DATABASE}`,
       `${stack} database ${DATABASE} ha`,
-      ...(query?.volumes
-        ? [...ofVolumesOfDatabase(stack).flatMap((volume) => [volume, `${volume} old-copy *`]), `${stack} secret *`]
-        : []),
+      ...(query?.volumes ? [...ofVolumesOfDatabase(stack).flatMap(withParts), `${stack} secret *`] : []),
     ],
   }),
   convertDatabase: ({ params: { stack }, body }) => ({
