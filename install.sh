@@ -23,7 +23,7 @@ usage: sh install.sh [install|upgrade] [--join] [--advertise ADDRESS] [--name NA
 
 Commands:
   install              Create a new mesh on this machine, or join an existing one with --join.
-                       Running it again only repairs what is missing
+                       Running it again repairs what is missing. If this release is newer than the installed one, it upgrades
   upgrade              Switch to this release or checkout and restart the agent. Containers and the ingress keep running.
                        If the new agent does not become healthy, the host returns to the previous version
   uninstall            Stop and remove the agent and its services. Containers keep running without DNS and routes,
@@ -42,6 +42,7 @@ Options:
   --release-key KEY    Minisign public key, or its file, that this release must be signed with. A new mesh pins it.
                        Default: the mesh's pinned key, or else the key in this release
   --allow-unverified   Accept a release that this key has not signed
+  --allow-downgrade    Accept an older version
   --purge              With uninstall: also remove Shoal's containers, network, firewall rules and data. Volumes are kept
   --force              With --purge: also if this host is still a member of a mesh with other members
   --yes                With uninstall: do not ask for confirmation
@@ -131,7 +132,8 @@ once() { # NAME VALUE
 }
 
 parse() {
-  ACTION=install JOIN=no REJOIN=no RESTORE='' BACKUP='' RELEASE_KEY='' ALLOW_UNVERIFIED=no PURGE=no FORCE=no YES=no DRY_RUN=no GIVEN=''
+  ACTION=install JOIN=no REJOIN=no RESTORE='' BACKUP='' RELEASE_KEY='' ALLOW_UNVERIFIED=no ALLOW_DOWNGRADE=no
+  PURGE=no FORCE=no YES=no DRY_RUN=no GIVEN=''
   while [ $# -gt 0 ]; do
     case $1 in --*=*) once "${1%%=*}" "${1#*=}" ;; esac
     case $1 in
@@ -142,6 +144,7 @@ parse() {
       --backup=*) BACKUP=${1#*=} ;;
       --release-key=?*) RELEASE_KEY=${1#*=} ;;
       --allow-unverified) ALLOW_UNVERIFIED=yes ;;
+      --allow-downgrade) ALLOW_DOWNGRADE=yes ;;
       --purge) PURGE=yes ;;
       --force) FORCE=yes ;;
       --yes | -y) YES=yes ;;
@@ -211,6 +214,7 @@ install_all() {
   check_name
   check_release_key
   choose_target
+  check_downgrade
   check_restore
   read_token
   check_network_settings

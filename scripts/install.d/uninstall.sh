@@ -13,6 +13,7 @@ uninstall_all() {
     case $reply in y | Y | yes) ;; *) die 'cancelled; nothing was changed' ;; esac
   fi
   take_lock
+  save_version
   remove_upgrader
   service_remove shoal
   remove_ports

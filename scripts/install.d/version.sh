@@ -49,6 +49,32 @@ choose_target() {
   TARGET=$PREFIX/$id
 }
 
+# Orders versions like protocol/fleet/is-older-version.ts. With a tilde, sort puts a prerelease before its release.
+is_older_version() { # VERSION THAN
+  ! printf '%s\n' "$2" "$1" | sed 's/+.*//; s/-/~/' | LC_ALL=C sort --version-sort --check=quiet
+}
+
+# A member gets an older version than its last healthy one only if the user asks for it. A rollback returns to that one, so it passes.
+check_downgrade() {
+  # A host that enters a mesh takes the version of that mesh.
+  is_member && [ "$REJOIN" = no ] && [ "$ALLOW_DOWNGRADE" = no ] || return 0
+  # The agents have checked the version of a trial. The run that completes it finds the version in use.
+  if is_trial || [ "$(readlink "$PREFIX/current" || :)" = "$TARGET" ]; then return 0; fi
+  manifest=$PREFIX/healthy/release.json
+  [ -e "$manifest" ] || manifest=$ETC/release.json
+  [ -e "$manifest" ] || return 0
+  installed=$(json_field "$manifest" version)
+  if is_release; then version=$(json_field "$SOURCE/release.json" version); else version=$(json_field "$SOURCE/package.json" version); fi
+  ! is_older_version "$version" "$installed" ||
+    die "version $version is older than $installed, which this host last ran, and may lack security fixes. Nothing was changed" \
+      "use version $installed or later. To confirm the older one, add --allow-downgrade"
+}
+
+# An uninstall deletes $PREFIX, but check_downgrade must still know which version has used the data.
+save_version() {
+  [ "$DRY_RUN" = yes ] || ! is_member || [ ! -e "$PREFIX/healthy/release.json" ] || cp "$PREFIX/healthy/release.json" "$ETC/release.json"
+}
+
 # Prepares the version in a temporary directory, then moves it into place atomically.
 install_version() {
   ! is_version_installed || return 0
