@@ -87,7 +87,8 @@ export async function setUpFirstHost(session: Session, flags: FirstHostFlags, de
   session.done(`\nsigned in with the new admin token ${tokenName}; the current context is ${context}`, result);
   session.info(`  console      ${url.href}`);
   session.info(`  CA           ${result.caFingerprint}   (compare it in your browser)`);
-  if (firstAdminUrl !== undefined) session.info(printable(`  first admin  ${firstAdminUrl}   (works once)`));
+  if (firstAdminUrl !== undefined)
+    session.info(printable(`  first admin  ${firstAdminUrl}   (works once, until the mesh has an admin)`));
   session.suggest(isNewMesh ? FIRST_COMMAND : 'shoal status');
 }
 

@@ -132,7 +132,7 @@ print_sign_in() {
   # The indentation tells a user's own role from a role in a team.
   ! printf '%s\n' "$users" | grep -q '^    "role": "admin"' || return 0
   link=$(local_shoal user invite --admin --url "$(console_url)") || return 0
-  say "  first admin  $link   (works once; for another link: shoal user invite --admin --url $(console_url))"
+  say "  first admin  $link   (works once, until the mesh has an admin; for another link: shoal user invite --admin --url $(console_url))"
 }
 
 # Unlike a port, the socket cannot be another account's. Root logs in to the registry only after this check.

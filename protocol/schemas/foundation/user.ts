@@ -170,7 +170,13 @@ export const Invitation = Type.Object(
 );
 export type Invitation = Type.Static<typeof Invitation>;
 
-export const InvitationRecord = Type.Object({ ...Invitation.properties, ...stored, inviterId: Type.Optional(HexId) });
+export const InvitationRecord = Type.Object({
+  ...Invitation.properties,
+  ...stored,
+  inviterId: Type.Optional(HexId),
+  /** Set on an admin's link that names no user, if the mesh had no admin when it was created. */
+  isForFirstAdmin: Type.Optional(Type.Boolean()),
+});
 export type InvitationRecord = Type.Static<typeof InvitationRecord>;
 
 export const CreatedInvitation = Type.Object(

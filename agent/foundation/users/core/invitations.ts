@@ -4,7 +4,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Invitation, InvitationRecord, User } from '../../../../protocol/schemas/foundation/user.ts';
 import { may } from '../../access/core/access.ts';
 import { isInEffect } from '../../access/core/token-actor.ts';
-import { findUser, userActor } from '../../access/core/users.ts';
+import { findUser, listUsers, userActor } from '../../access/core/users.ts';
 import { accessTokenRecords, membershipRecords, sshKeyRecords } from '../../access/records.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import { deleteWhere } from '../../catalog/core/values-under.ts';
@@ -31,13 +31,20 @@ const mayInvite = (view: CatalogView, actor: Actor, invitation: Invitation): boo
   may(actor, 'invitation.create', invitationResource(invitation), view).ok;
 
 function invitationView(record: InvitationRecord): Invitation {
-  const { secretHash: _hash, userId: _user, teamCreatedAt: _team, inviterId: _inviter, ...invitation } = record;
+  const { secretHash: _hash, userId: _user, teamCreatedAt: _team, inviterId: _inviter, ...rest } = record;
+  const { isForFirstAdmin: _first, ...invitation } = rest;
   return invitation;
 }
 
-/** A link stops working when the user who created it loses the permission to do so. */
+const hasAdmin = (view: CatalogView): boolean => listUsers(view).some(({ role }) => role === 'admin');
+
+/**
+ * A link stops working when the user who created it loses the permission to do so. A link for the first admin stops
+ * working when the mesh has one, because installers print such links to terminals and logs.
+ */
 function isUsable(view: CatalogView, invitation: InvitationRecord, nowMs: number): boolean {
   if (!isInEffect(view, invitation, nowMs)) return false;
+  if (invitation.isForFirstAdmin === true && hasAdmin(view)) return false;
   if (invitation.inviterId === undefined) return true;
   const inviter = findUser(view, invitation.createdBy);
   return inviter?.id === invitation.inviterId && mayInvite(view, userActor(view, inviter), invitation);
@@ -66,7 +73,9 @@ export function createInvitation(
   if (ofTeam === undefined) return refuse('not-found', msg('access.not-found', { kind: 'team', name: team ?? '' }));
   const defaults = { role: 'member', ...(team === undefined ? {} : ({ teamRole: 'developer' } as const)) } as const;
   const issued = issuedFields(secretHash, expiresInMs, context);
-  return store({ ...issued, ...defaults, ...invited, ...ofTeam, isPasswordReset: false }, view, context);
+  const invitation = { ...issued, ...defaults, ...invited, ...ofTeam, isPasswordReset: false };
+  const isForFirstAdmin = invited.role === 'admin' && name === undefined && !hasAdmin(view);
+  return store(isForFirstAdmin ? { ...invitation, isForFirstAdmin } : invitation, view, context);
 }
 
 /** Stores a link that sets a user's password, and replaces any earlier one. */

@@ -49,6 +49,24 @@ it('a link creates one user and one admin remains, despite concurrent requests',
     expect(await successes(mesh, [removal, demotion])).toBe(1);
   }));
 
+it.for(['link', 'promotion'])('links for the first admin end when the mesh gets an admin by %s', (way) =>
+  onMesh({ hosts: 3 }, async (mesh) => {
+    const { users } = mesh.host(1).platform;
+    const listed = () => users.invitationsManagedBy({ id: 'root', role: 'admin' }).map(({ user }) => user);
+    await addUser(mesh, 'ann');
+    const [used, forgotten] = [await invite(mesh, 'admin'), await invite(mesh, 'admin')];
+    const { secretHash } = users.newSecret();
+    await mesh.run(1, { kind: 'invitation.create', role: 'admin', user: 'cy', secretHash });
+    if (way === 'link') await mesh.settle(used('bob'));
+    else await mesh.run(1, { kind: 'user.update', user: 'ann', role: 'admin' });
+    await expect(mesh.settle(forgotten('eve', 2))).rejects.toMatchObject({ code: 'forbidden' });
+    await mesh.advance(3_000);
+    expect(listed()).toEqual(['cy']);
+    // Root can still recover a lost admin account.
+    await addUser(mesh, 'dan', 'admin');
+  }),
+);
+
 it('a change of roles across a partition keeps a new user of that name, and a demotion wins', () =>
   onMesh({ hosts: 4 }, async (mesh) => {
     for (const name of ['ann', 'bob', 'eve']) await addUser(mesh, name, 'admin');
