@@ -238,6 +238,7 @@ install_all() {
   service_install shoal
   start_agent
   is_trial || keep_version
+  save_pinned_key
   install_upgrader
   registry_login
   print_summary

@@ -16,19 +16,35 @@ check_release_key() {
     usage_error '--release-key needs a minisign public key: the .pub file, or its line that starts with RW'
 }
 
+# Prints the key that the mesh has pinned. If the agent cannot be asked, the saved key stands in for it, or else that of the installed
+# release. A worker can never be asked, so its key follows the releases that the mesh gives it.
+pinned_key() {
+  if pinned=$(local_shoal setting show release-key --json); then
+    public_key "$(say "$pinned" | tr '"' '\n')"
+  elif [ -e "$PREFIX/current/release.pub" ] && { is_worker || [ ! -e "$ETC/release.pub" ]; }; then
+    public_key "$PREFIX/current/release.pub"
+  else
+    public_key "$ETC/release.pub"
+  fi
+}
+
+# The key must last as long as the data and the settings, which an uninstall keeps.
+save_pinned_key() {
+  [ "$DRY_RUN" = no ] && is_member && ! is_trial || return 0
+  if key=$(pinned_key); then
+    say "$key" >"$ETC/release.pub.new"
+    mv "$ETC/release.pub.new" "$ETC/release.pub"
+  else
+    rm -f "$ETC/release.pub"
+  fi
+}
+
 # Checks the signature of SHA256SUMS, then the archive's checksum, then the unpacked files. Temporary files go to $work.
 verify_release() {
   # The agents have verified an upgrade's archive, and the join script has checked the one that it got from the mesh.
   if is_trial || [ "$JOIN" = yes ]; then return 0; fi
   required_key=$RELEASE_KEY
-  if [ -z "$required_key" ] && is_member; then
-    # While the agent is down, the key of the installed release stands in for the pinned one.
-    if pinned=$(local_shoal setting show release-key --json); then
-      required_key=$(public_key "$(say "$pinned" | tr '"' '\n')" || :)
-    else
-      required_key=$(public_key "$PREFIX/current/release.pub" || :)
-    fi
-  fi
+  if [ -z "$required_key" ] && is_member; then required_key=$(pinned_key || :); fi
   archive=${INSTALL_SHOAL_ARCHIVE:-${SOURCE%/*}/shoal-$(json_field "$SOURCE/release.json" version)-$PLATFORM.tar.gz}
   sums=$(dirname "$archive")/SHA256SUMS
   if ! key=$(public_key "${required_key:-$SOURCE/release.pub}"); then

@@ -14,6 +14,7 @@ uninstall_all() {
   fi
   take_lock
   save_version
+  save_pinned_key
   remove_upgrader
   service_remove shoal
   remove_ports

@@ -158,6 +158,7 @@ it('keeps sending messages to the systemd watchdog', async () => {
 
 it('has pinned the key of its release, and refuses a tampered or unsigned one', async () => {
   expect(await on('h2', 'shoal setting show release-key')).toContain(await on('h2', 'tail -n 1 /mnt/minisign.pub'));
+  expect(await on('h2', 'cat /etc/shoal/release.pub')).toBe(await on('h2', 'tail -n 1 /mnt/minisign.pub'));
   await on('h2', `cp -r /mnt/${NEW} forged; cd forged; truncate -s +1 *.tar.gz; sha256sum *.tar.gz >SHA256SUMS`);
   await expect(on('h2', 'shoal mesh upgrade forged --allow-unverified')).rejects.toThrow('tampered');
   await expect(on('h2', 'rm forged/*.minisig; shoal mesh upgrade forged')).rejects.toThrow('has no SHA256SUMS.minisig');

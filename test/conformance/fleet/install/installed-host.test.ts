@@ -91,3 +91,44 @@ describe('an older version', () => {
     expect(memberWith('1').run('install', `${lines.join('\n')}; exit`).output).toBe(expected.join(''));
   });
 });
+
+describe('the pinned key', () => {
+  const keyOf = (letter: string) => `RWQ${letter.repeat(53)}`;
+  const [PINNED, BUNDLED, FOREIGN] = [keyOf('P'), keyOf('B'), keyOf('F')];
+  const agentWith = (key: string) => `local_shoal() { say '{"publicKey": "${key}"}'; }`;
+  const only = (step: string) => `install_all() { ${step}; }`;
+
+  function memberWithKeys() {
+    const host = memberWith('0.4.0', '0.4.1');
+    host.write('opt/shoal/0.4.0/release.pub', BUNDLED);
+    host.write('release/release.pub', FOREIGN);
+    const requiredKey = () =>
+      host.run('install', `unverified() { say "$required_key"; }; ${only('verify_release')}`).output;
+    return { ...host, requiredKey };
+  }
+
+  it.for([
+    ['that the agent names', agentWith(PINNED), PINNED],
+    ['of the installed release, if the agent is down', ':', BUNDLED],
+  ] as const)('after an uninstall is the one %s', ([, agent, key]) => {
+    const host = memberWithKeys();
+    expect(host.run('uninstall --yes', agent)).toMatchObject({ status: 0 });
+    expect(host.requiredKey()).toBe(`${key}\n`);
+  });
+
+  it('is the one that the agent last named, while it is down', () => {
+    const host = memberWithKeys();
+    host.run('install', `${agentWith(PINNED)}; ${only('save_pinned_key')}`);
+    expect(host.requiredKey()).toBe(`${PINNED}\n`);
+    host.run('uninstall --yes');
+    expect(host.requiredKey()).toBe(`${PINNED}\n`);
+  });
+
+  it('follows the installed release on a worker, which cannot be asked', () => {
+    const host = memberWithKeys();
+    host.write('var/lib/shoal/mesh.json', '{"format":2,"mesh":"abc","name":"h1","isWorker":true}');
+    host.write('etc/shoal/release.pub', PINNED);
+    host.run('uninstall --yes');
+    expect(host.requiredKey()).toBe(`${BUNDLED}\n`);
+  });
+});
