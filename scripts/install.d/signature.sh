@@ -51,8 +51,6 @@ verify_release() {
     unverified 'it names no signing key'
   elif [ ! -e "$archive" ] || [ ! -e "$sums" ] || [ ! -e "$sums.minisig" ]; then
     unverified "that needs $archive, with SHA256SUMS and SHA256SUMS.minisig next to it"
-  elif ! openssl pkeyutl -help 2>&1 | grep -q -- -rawin; then
-    unverified 'that needs OpenSSL 3'
   else
     verify_signed
   fi
@@ -60,9 +58,15 @@ verify_release() {
 
 verify_signed() {
   say "$key" | base64 -d >"$work/key"
-  sed -n 2p "$sums.minisig" | base64 -di >"$work/signature" 2>/dev/null || tampered "$sums.minisig is not a signature"
+  sed -n 2p "$sums.minisig" | tr -d '\r' | grep -xE 'R[UW][Q-T][A-Za-z0-9+/]{96}=' | base64 -d >"$work/signature"
+  [ -s "$work/signature" ] || tampered "$sums.minisig is not a signature"
   if ! cmp -s -i 2 -n 8 "$work/key" "$work/signature"; then
+    [ -n "$required_key" ] || tampered "$sums is not signed with the key in the release"
     unverified "it is signed with another key than $key"
+    return
+  fi
+  if ! openssl pkeyutl -help 2>&1 | grep -q -- -rawin; then
+    unverified 'that needs OpenSSL 3'
     return
   fi
   is_signed || tampered "$sums does not match its signature"

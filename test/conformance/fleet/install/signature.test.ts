@@ -13,6 +13,7 @@ const RELEASE = `for name in own other; do minisign -GW -s $name.key -p $name.pu
   mkdir -p shoal/bin etc/shoal; cp own.pub shoal/release.pub; touch shoal/bin/shoal
   printf '"version": "1"\\n"id": "1-a"\\n' >shoal/release.json; ${PACK}; ${SUM}; ${sign('own')}`;
 const FORGE = `${EDIT}; cp other.pub shoal/release.pub; ${PACK}; ${SUM}; ${sign('other')}`;
+const GARBAGE = 'echo "<html>login</html>" >SHA256SUMS.minisig';
 const KEY = '--release-key own.pub';
 
 /** Runs the step that installs a version. The mesh of a member has pinned own.pub. */
@@ -27,6 +28,9 @@ it.each([
   ['refuses an added file', 'touch shoal/release.tar.gz', '', 1, 'differs from the archive'],
   ['refuses a changed archive', `${EDIT}; ${PACK}`, '', 1, 'does not match its checksum'],
   ['refuses changed checksums', `${EDIT}; ${PACK}; ${SUM}`, '--allow-unverified', 1, 'does not match its signature'],
+  ['refuses a web page as the signature', GARBAGE, '', 1, 'is not a signature'],
+  ['refuses a web page even if it is confirmed', GARBAGE, `${KEY} --allow-unverified`, 1, 'is not a signature'],
+  ['refuses another signer than the release names', sign('other'), '', 1, 'not signed with the key in the release'],
   ['refuses a removed signature', 'rm *.minisig', KEY, 1, 'cannot verify'],
   ['refuses another signer than the given one', FORGE, KEY, 1, 'another key'],
   ['refuses another signer than the pinned one', `${FORGE}; touch etc/shoal/member`, '', 1, 'another key'],
