@@ -311,8 +311,9 @@ main() {
     # shellcheck source=/dev/null
     . "$SOURCE/scripts/install.d/$part.sh"
   done
-  CLEANUP='' FALLBACK=''
-  trap 'rm -rf $CLEANUP; roll_back' EXIT
+  # SCRATCH may be in TMPDIR, whose name can have spaces.
+  CLEANUP='' SCRATCH='' FALLBACK=''
+  trap 'rm -rf $CLEANUP "$SCRATCH"; roll_back' EXIT
   # dash does not run the EXIT trap when a signal terminates it.
   trap 'exit 130' INT HUP TERM
   case $ACTION in

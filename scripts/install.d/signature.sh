@@ -39,30 +39,37 @@ save_pinned_key() {
   fi
 }
 
-# Checks the signature of SHA256SUMS, then the archive's checksum, then the unpacked files. Temporary files go to $work.
-verify_release() {
+# Checks the signature of SHA256SUMS, then the archive's checksum, then the unpacked files.
+verify_release() { # TEMPORARY-DIRECTORY
   # The agents have verified an upgrade's archive, and the join script has checked the one that it got from the mesh.
-  if is_trial || [ "$JOIN" = yes ]; then return 0; fi
-  required_key=$RELEASE_KEY
-  if [ -z "$required_key" ] && is_member; then required_key=$(pinned_key || :); fi
+  if ! is_release || is_trial || [ "${INSTALL_SHOAL_FROM_MESH:-}" = true ]; then return 0; fi
   archive=${INSTALL_SHOAL_ARCHIVE:-${SOURCE%/*}/shoal-$(json_field "$SOURCE/release.json" version)-$PLATFORM.tar.gz}
   sums=$(dirname "$archive")/SHA256SUMS
+  # A repair or a rollback installs no files, so it needs no signature. One that is there, or that the user asks for, must be valid.
+  if is_version_installed && [ -z "$RELEASE_KEY" ] && [ ! -e "$sums.minisig" ]; then return 0; fi
+  required_key=$RELEASE_KEY
+  if [ -z "$required_key" ] && is_member; then required_key=$(pinned_key || :); fi
   if ! key=$(public_key "${required_key:-$SOURCE/release.pub}"); then
     unverified 'it names no signing key'
   elif [ ! -e "$archive" ] || [ ! -e "$sums" ] || [ ! -e "$sums.minisig" ]; then
     unverified "that needs $archive, with SHA256SUMS and SHA256SUMS.minisig next to it"
   else
+    SCRATCH=$(mktemp -d "$1/shoal-verify.XXXXXX") || die "cannot write to $1" 'free some disk space, then run the same command again'
     verify_signed
   fi
 }
 
 verify_signed() {
-  say "$key" | base64 -d >"$work/key"
-  sed -n 2p "$sums.minisig" | tr -d '\r' | grep -xE 'R[UW][Q-T][A-Za-z0-9+/]{96}=' | base64 -d >"$work/signature"
-  [ -s "$work/signature" ] || tampered "$sums.minisig is not a signature"
-  if ! cmp -s -i 2 -n 8 "$work/key" "$work/signature"; then
+  say "$key" | base64 -d >"$SCRATCH/key"
+  sed -n 2p "$sums.minisig" | tr -d '\r' | grep -xE 'R[UW][Q-T][A-Za-z0-9+/]{96}=' | base64 -d >"$SCRATCH/signature"
+  [ -s "$SCRATCH/signature" ] || tampered "$sums.minisig is not a signature"
+  if ! cmp -s -i 2 -n 8 "$SCRATCH/key" "$SCRATCH/signature"; then
     [ -n "$required_key" ] || tampered "$sums is not signed with the key in the release"
     unverified "it is signed with another key than $key"
+    return
+  fi
+  if [ "$DRY_RUN" = yes ] && ! has openssl; then
+    note 'warning: this dry run cannot verify the release, because OpenSSL is not installed yet'
     return
   fi
   if ! openssl pkeyutl -help 2>&1 | grep -q -- -rawin; then
@@ -71,23 +78,23 @@ verify_signed() {
   fi
   is_signed || tampered "$sums does not match its signature"
   grep -q "^$(sha256sum <"$archive" | cut -c 1-64) " "$sums" || tampered "$archive does not match its checksum"
-  mkdir "$work/signed"
-  quietly tar -xzf "$archive" -C "$work/signed" --strip-components 1
+  mkdir "$SCRATCH/signed"
+  quietly tar -xzf "$archive" -C "$SCRATCH/signed" --strip-components 1
   for path in $RELEASE_FILES; do
-    [ -e "$work/signed/$path" ] || [ -e "$SOURCE/$path" ] || continue
-    diff -qr "$work/signed/$path" "$SOURCE/$path" >/dev/null 2>&1 || tampered "$SOURCE/$path differs from the archive"
+    [ -e "$SCRATCH/signed/$path" ] || [ -e "$SOURCE/$path" ] || continue
+    diff -qr "$SCRATCH/signed/$path" "$SOURCE/$path" >/dev/null 2>&1 || tampered "$SOURCE/$path differs from the archive"
   done
-  rm -rf "$work/signed"
+  rm -rf "$SCRATCH/signed"
   INSTALL_SHOAL_ARCHIVE=$archive
   say "  verified the signature of the key $key"
 }
 
 is_signed() {
-  { say "$ED25519_HEADER" | base64 -d && tail -c 32 "$work/key"; } >"$work/key.der"
-  tail -c +11 "$work/signature" >"$work/signature.raw"
-  if [ "$(head -c 2 "$work/signature")" = ED ]; then openssl dgst -blake2b512 -binary; else cat; fi <"$sums" >"$work/message"
-  openssl pkeyutl -verify -rawin -pubin -keyform DER -inkey "$work/key.der" -sigfile "$work/signature.raw" \
-    -in "$work/message" >/dev/null 2>&1
+  { say "$ED25519_HEADER" | base64 -d && tail -c 32 "$SCRATCH/key"; } >"$SCRATCH/key.der"
+  tail -c +11 "$SCRATCH/signature" >"$SCRATCH/signature.raw"
+  if [ "$(head -c 2 "$SCRATCH/signature")" = ED ]; then openssl dgst -blake2b512 -binary; else cat; fi <"$sums" >"$SCRATCH/message"
+  openssl pkeyutl -verify -rawin -pubin -keyform DER -inkey "$SCRATCH/key.der" -sigfile "$SCRATCH/signature.raw" \
+    -in "$SCRATCH/message" >/dev/null 2>&1
 }
 
 tampered() { die "the release was damaged or tampered with: $1" 'download it again, and unpack it into an empty directory'; }

@@ -77,14 +77,16 @@ save_version() {
 
 # Prepares the version in a temporary directory, then moves it into place atomically.
 install_version() {
-  ! is_version_installed || return 0
   if is_release; then verb=install; else verb=build; fi
-  change "$verb version ${TARGET##*/}" || return 0
+  if is_version_installed || ! change "$verb version ${TARGET##*/}"; then
+    verify_release "${TMPDIR:-/var/tmp}"
+    return
+  fi
   mkdir -p "$PREFIX"
   work=$(mktemp -d "$PREFIX/.build.XXXXXX")
   CLEANUP="$CLEANUP $work"
   staged=$work/.package
-  ! is_release || verify_release
+  verify_release "$work"
   if is_release; then copy_release; else build; fi
   TARGET=$PREFIX/$(json_field "$staged/release.json" id)
   is_version_installed || place_version
@@ -193,7 +195,8 @@ roll_back() {
   trap '' PIPE
   note "returning to version ${FALLBACK##*/}"
   exec 9>&-
-  unset INSTALL_SHOAL_READY_SECONDS
+  # The archive is that of the version that has failed.
+  unset INSTALL_SHOAL_READY_SECONDS INSTALL_SHOAL_ARCHIVE
   if output=$(sh "$FALLBACK/install.sh" upgrade 2>&1 </dev/null); then
     remove_version "$TARGET"
     die "version ${TARGET##*/} did not become healthy, so this host returned to ${FALLBACK##*/}"

@@ -47,7 +47,10 @@ function newMachine() {
 
 async function setUp({ isImpostor = false } = {}) {
   const machine = newMachine();
-  machine.write('release/install.sh', 'echo "INSTALLED $* $(cat "$SHOAL_TOKEN_FILE")"');
+  machine.write(
+    'release/install.sh',
+    '[ "$INSTALL_SHOAL_FROM_MESH" = true ] && echo "INSTALLED $* $(cat "$SHOAL_TOKEN_FILE")"',
+  );
   const archive = execFileSync('tar', ['-czC', machine.root, 'release']);
   const sha256 = hash('sha256', archive);
   const validity = { notBeforeMs: Date.now() - HOUR_MS, notAfterMs: Date.now() + HOUR_MS };

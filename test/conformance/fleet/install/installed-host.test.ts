@@ -40,7 +40,7 @@ function memberWith(installed: string, release = installed) {
   const run = (line: string, setup = ':') => {
     const script = readFileSync(INSTALLER, 'utf8')
       .replaceAll(/ (PREFIX|ETC|STATE|LINK)=/g, ` $1=${root}`)
-      .replace("  CLEANUP='' FALLBACK=''\n", (start) => `${start}${STUBS}\n${setup}\n`);
+      .replace(/^ {2}CLEANUP=.*\n/m, (start) => `${start}${STUBS}\n${setup}\n`);
     const args = ['-c', script, INSTALLER, ...line.split(' ')];
     const { status, stdout, stderr } = spawnSync('/bin/sh', args, { cwd: root, encoding: 'utf8' });
     return { status, output: stdout + stderr };
@@ -103,7 +103,7 @@ describe('the pinned key', () => {
     host.write('opt/shoal/0.4.0/release.pub', BUNDLED);
     host.write('release/release.pub', FOREIGN);
     const requiredKey = () =>
-      host.run('install', `unverified() { say "$required_key"; }; ${only('verify_release')}`).output;
+      host.run('install', `unverified() { say "$required_key"; }; ${only('choose_target; verify_release .')}`).output;
     return { ...host, requiredKey };
   }
 

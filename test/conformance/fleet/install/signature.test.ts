@@ -14,11 +14,14 @@ const RELEASE = `for name in own other; do minisign -GW -s $name.key -p $name.pu
   printf '"version": "1"\\n"id": "1-a"\\n' >shoal/release.json; ${PACK}; ${SUM}; ${sign('own')}`;
 const FORGE = `${EDIT}; cp other.pub shoal/release.pub; ${PACK}; ${SUM}; ${sign('other')}`;
 const GARBAGE = 'echo "<html>login</html>" >SHA256SUMS.minisig';
+const INSTALLED = 'mkdir -p 1-a/bin; install /dev/null 1-a/bin/shoal';
+const MEMBER = 'mkdir -p var/lib/shoal; touch etc/shoal/member var/lib/shoal/mesh.json';
+const FROM_MESH = 'echo INSTALL_SHOAL_FROM_MESH=true >variables';
 const KEY = '--release-key own.pub';
 
 /** Runs the step that installs a version. The mesh of a member has pinned own.pub. */
 const STEP = `local_shoal() { printf '{"publicKey": "%s"}' "$(tail -n 1 own.pub)"; }; place_version() { :; }
-  SOURCE=$PWD/shoal TARGET=1-a PLATFORM=linux-x64; check_release_key; install_version`;
+  SOURCE=$PWD/shoal TARGET=1-a PLATFORM=linux-x64; [ ! -e variables ] || . ./variables; check_release_key; install_version`;
 
 it.each([
   ['accepts a signed release', ':', '', 0, 'verified the signature'],
@@ -35,6 +38,20 @@ it.each([
   ['refuses another signer than the given one', FORGE, KEY, 1, 'another key'],
   ['refuses another signer than the pinned one', `${FORGE}; touch etc/shoal/member`, '', 1, 'another key'],
   ['accepts another signer when it is confirmed', FORGE, `${KEY} --allow-unverified`, 0, 'warning'],
+  ['verifies in a dry run', ':', '--dry-run', 0, 'verified the signature'],
+  ['refuses another signer in a dry run', FORGE, `${KEY} --dry-run`, 1, 'another key'],
+  ['refuses another signer of the installed version', `${INSTALLED}; ${FORGE}`, KEY, 1, 'another key'],
+  ['refuses a bad signature of the installed version', `${INSTALLED}; ${GARBAGE}`, '', 1, 'is not a signature'],
+  [
+    'refuses the installed version if a given key has no signature',
+    `${INSTALLED}; rm *.minisig`,
+    KEY,
+    1,
+    'cannot verify',
+  ],
+  ['repairs a member without the archive', `${INSTALLED}; rm SHA* *.gz; touch etc/shoal/member`, '', 0, ''],
+  ['refuses another signer with --join', `${FORGE}; ${MEMBER}`, '--join', 1, 'another key'],
+  ['accepts what the join script got from the mesh', `${MEMBER}; rm SHA*; ${FROM_MESH}`, '--join', 0, ''],
   ['refuses a secret key', ':', '--release-key own.key', 2, 'needs a minisign public key'],
 ])('install.sh %s', (_title, change, flags, exitCode, text) => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'shoal-signature-'));

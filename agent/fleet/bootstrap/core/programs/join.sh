@@ -71,5 +71,6 @@ hash tar gzip 2>/dev/null || dnf -y install tar gzip || die 'tar or gzip is miss
 mkdir "$work/release"
 tar -xzf "$work/release.tar.gz" -C "$work/release" --strip-components 1 --no-same-owner ||
   die "cannot unpack the release in $work" "free some disk space, $again"
+export INSTALL_SHOAL_FROM_MESH=true
 SHOAL_TOKEN_FILE=$work/token INSTALL_SHOAL_ARCHIVE=$work/release.tar.gz sh "$work/release/install.sh" --join "$@" 9<&-
 exit
