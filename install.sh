@@ -212,6 +212,7 @@ install_all() {
   check_data_format
   RESTART=no
   check_name
+  [ "$REJOIN" = yes ] || refuse_evicted
   check_release_key
   choose_target
   check_downgrade

@@ -5,6 +5,17 @@
 # A host that lost its data may join again with --join, but never creates a new mesh automatically.
 is_member() { [ -e "$ETC/member" ] && { [ "$JOIN" = no ] || [ -e "$STATE/mesh.json" ]; }; }
 
+# Only a running agent can tell. Members and workers both respond with the code of this message.
+is_evicted() { socket_get "$STATE/api.sock" /readyz | grep -qF '"hosts.not-ready-evicted"'; }
+
+# A removal is permanent, so no version and no token can make this host ready again.
+refuse_evicted() {
+  is_evicted || return 0
+  FALLBACK=
+  die 'this host was removed from its mesh, and cannot join again with its old data' \
+    "sh $PREFIX/current/install.sh uninstall --purge, then add it as a new host"
+}
+
 token_bytes() { { tr -d ' \t\r\n' <"$TOKEN_FILE" && echo '=='; } | cut -c 8- | tr '_-' '/+' | base64 -d 2>/dev/null; }
 
 # Before the join, a worker is known by the end of its token. Only the member that admits it decides the role.
@@ -93,7 +104,7 @@ start_agent() {
   fi
   service_restart shoal agent run --data-dir "$STATE"
   has_systemd || note 'note: this machine has no systemd, so Shoal will not start at boot. Run install.sh again after a reboot'
-  wait_for "$READY_SECONDS" agent_ready || die "the agent is not ready after $READY_SECONDS seconds: $(agent_state)" \
+  wait_for "$READY_SECONDS" agent_ready_or_refuse || die "the agent is not ready after $READY_SECONDS seconds: $(agent_state)" \
     'check journalctl -u shoal or /var/log/shoal/shoal.log, then run shoal doctor'
   [ -z "$FALLBACK" ] || ! wait_for 3 agent_not_ready || die 'the new agent failed just after it started' \
     'check journalctl -u shoal or /var/log/shoal/shoal.log'
@@ -138,4 +149,5 @@ print_sign_in() {
 # Unlike a port, the socket cannot be another account's. Root logs in to the registry only after this check.
 agent_ready() { socket_get "$STATE/api.sock" /readyz | grep -q '^HTTP/1.. 200 '; }
 agent_not_ready() { ! agent_ready; }
-agent_state() { socket_get "$STATE/api.sock" /readyz | tail -n 1 | grep . || echo 'its API does not respond'; }
+agent_ready_or_refuse() { agent_ready || { refuse_evicted && false; }; }
+agent_state() { socket_get "$STATE/api.sock" /readyz | tail -n 1 | sed 's/.*"detail":"\([^"]*\)".*/\1/' | grep . || echo 'its API does not respond'; }

@@ -2,6 +2,9 @@
 # shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
 # Part of install.sh: the uninstall command.
 
+# The members disconnect a host that they remove. It learns why only when it connects again.
+readonly REMOVAL_SECONDS=20
+
 uninstall_all() {
   [ "$(id -u)" = 0 ] || die 'install.sh must run as root' "sudo sh $0 uninstall"
   [ "$PURGE" = no ] || [ "$FORCE" = yes ] || refuse_member
@@ -39,14 +42,20 @@ uninstall_all() {
 }
 
 # A purge deletes this host's copies of backups and images, and only `shoal host rm` checks that the mesh has others.
-# An agent that is down cannot be asked. The header x-shoal-view ends with the number of members.
 refuse_member() {
+  ! can_purge || return 0
+  note "waiting up to $REMOVAL_SECONDS seconds, in case this host has just been removed from its mesh"
+  wait_for "$REMOVAL_SECONDS" can_purge ||
+    die 'this host is still a member of a mesh, and may have the last copy of a volume, a backup or an image' \
+      'shoal host drain NAME --move-volumes --wait, then shoal host rm NAME. If you have done that, or to give up the whole mesh, add --force'
+}
+
+# An agent that is down cannot be asked. The header x-shoal-view ends with the number of members.
+can_purge() {
   response=$(socket_get "$STATE/api.sock" /livez | tr -d '\r')
   case $response in *x-shoal-removed:*) return 0 ;; esac
   members=$(printf '%s\n' "$response" | sed -n 's|^x-shoal-view: .*/||p')
-  [ "${members:-0}" -gt 1 ] || return 0
-  die 'this host is still a member of a mesh, and may have the last copy of a volume, a backup or an image' \
-    'shoal host drain NAME --move-volumes --wait, then shoal host rm NAME. To give up the whole mesh, add --force'
+  [ "${members:-0}" -le 1 ]
 }
 
 purge() {

@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isOlderVersion } from '../../../../protocol/fleet/is-older-version.ts';
+import { problemOf } from '../../../../protocol/foundation/problem.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
 
 const INSTALLER = resolve(import.meta.dirname, '../../../../install.sh');
 const SKIPPED_STEPS =
@@ -14,6 +16,7 @@ const STUBS = `${SKIPPED_STEPS.replaceAll(/\w+/g, '$&() { :; };')}
   id() { echo 0; }; socket_get() { :; }; local_shoal() { false; }; check_network_settings() { say accepted; exit; }
   SOURCE=$PWD/release PLATFORM=linux-x64`;
 
+const only = (step: string) => `install_all() { ${step}; }`;
 const accepted = { status: 0, output: 'accepted\n' };
 const failure = (pattern: RegExp) => ({ status: 1, output: expect.stringMatching(pattern) });
 
@@ -42,7 +45,8 @@ function memberWith(installed: string, release = installed) {
       .replaceAll(/ (PREFIX|ETC|STATE|LINK)=/g, ` $1=${root}`)
       .replace(/^ {2}CLEANUP=.*\n/m, (start) => `${start}${STUBS}\n${setup}\n`);
     const args = ['-c', script, INSTALLER, ...line.split(' ')];
-    const { status, stdout, stderr } = spawnSync('/bin/sh', args, { cwd: root, encoding: 'utf8' });
+    const env = { PATH: process.env.PATH, INSTALL_SHOAL_READY_SECONDS: '1' };
+    const { status, stdout, stderr } = spawnSync('/bin/sh', args, { cwd: root, env, encoding: 'utf8' });
     return { status, output: stdout + stderr };
   };
   return { write, remove, link, run };
@@ -96,7 +100,6 @@ describe('the pinned key', () => {
   const keyOf = (letter: string) => `RWQ${letter.repeat(53)}`;
   const [PINNED, BUNDLED, FOREIGN] = [keyOf('P'), keyOf('B'), keyOf('F')];
   const agentWith = (key: string) => `local_shoal() { say '{"publicKey": "${key}"}'; }`;
-  const only = (step: string) => `install_all() { ${step}; }`;
 
   function memberWithKeys() {
     const host = memberWith('0.4.0', '0.4.1');
@@ -130,5 +133,42 @@ describe('the pinned key', () => {
     host.write('etc/shoal/release.pub', PINNED);
     host.run('uninstall --yes');
     expect(host.requiredKey()).toBe(`${BUNDLED}\n`);
+  });
+});
+
+describe('a host that was removed from its mesh', () => {
+  const notReady = (code: 'hosts.not-ready-evicted' | 'hosts.not-ready-syncing') =>
+    `say 'HTTP/1.1 503 Service Unavailable'; say '${JSON.stringify(problemOf('not-ready', msg(code)))}'`;
+  const EVICTED = notReady('hosts.not-ready-evicted');
+  const MEMBER = "say 'x-shoal-view: 2/2'";
+  const START = `service_is_running() { false; }; service_restart() { :; }; has_systemd() { :; }; ${only('start_agent')}`;
+  const refused = failure(/error: this host was removed from its mesh.*\nnext: .*uninstall --purge.*\n$/);
+
+  it.for(['install', 'upgrade', '--join'])('is refused by %s before any change', (line) => {
+    expect(memberWith('0.4.0', '0.4.1').run(line, `socket_get() { ${EVICTED}; }`)).toEqual(refused);
+  });
+
+  it('can rejoin a restored mesh', () => {
+    expect(memberWith('0.4.0').run('--rejoin', `socket_get() { ${EVICTED}; }`)).toEqual(accepted);
+  });
+
+  it('is refused without a rollback if its agent was down', () => {
+    const setup = `socket_get() { ${EVICTED}; }; FALLBACK=old TARGET=new; ${START}`;
+    expect(memberWith('0.4.0').run('--join', setup)).toEqual(refused);
+  });
+
+  it('differs from one that is not ready for another reason, which is printed as text', () => {
+    const setup = `socket_get() { ${notReady('hosts.not-ready-syncing')}; }; ${START}`;
+    expect(memberWith('0.4.0').run('install', setup)).toEqual(failure(/not ready after 1 seconds: [^{]*$/));
+  });
+
+  it('can be purged before it has learned of its removal', () => {
+    const agent = `socket_get() { ${MEMBER}; [ ! -e waited ] || say 'x-shoal-removed: true'; }; sleep() { touch waited; }`;
+    expect(memberWith('0.4.0').run('uninstall --purge --yes', agent)).toMatchObject({ status: 0 });
+  });
+
+  it('differs from a member, which cannot be purged', () => {
+    const agent = `socket_get() { ${MEMBER}; }; wait_for() { shift; "$@"; }`;
+    expect(memberWith('0.4.0').run('uninstall --purge --yes', agent)).toEqual(failure(/is still a member/));
   });
 });
