@@ -9,6 +9,9 @@ set -eu
 readonly VERSION='@VERSION@'
 readonly IS_SIGNED='@IS_SIGNED@'
 readonly CHECKSUMS='@CHECKSUMS@'
+# /tmp is often small.
+readonly TEMPORARY="${TMPDIR:-/var/tmp}"
+readonly FREE_SPACE="free 250 MB in $TEMPORARY, or choose another directory: sudo TMPDIR=DIRECTORY sh -s -- ADDRESS"
 
 die() { # CAUSE NEXT [EXIT-CODE]
   printf 'error: %s\nnext: %s\n' "$1" "$2" >&2
@@ -29,8 +32,10 @@ check_machine() {
 
 download() { # FILE
   curl --fail --silent --show-error --location --retry 2 --connect-timeout 15 --speed-time 60 --max-filesize 500000000 \
-    --output "$work/$1" "$address/$1" ||
-    die "cannot download $1" "check that the address is the folder of Shoal $VERSION. Behind a proxy, run: sudo https_proxy=URL sh -s -- ADDRESS"
+    --output "$work/$1" "$address/$1" || case $? in
+    23) die "cannot write $1 to $TEMPORARY" "$FREE_SPACE" ;;
+    *) die "cannot download $1" "check that the address is the folder of Shoal $VERSION. Behind a proxy, run: sudo https_proxy=URL sh -s -- ADDRESS" ;;
+  esac
 }
 
 # sh reads this script from standard input, so the installer must not. It may ask for a token or a passphrase.
@@ -51,8 +56,7 @@ main() {
   check_machine
   archive=shoal-$VERSION-$platform.tar.gz
   checksum=$(printf '%s\n' "$CHECKSUMS" | grep -F "  $archive") || die "this release has no archive for $platform" 'use another release'
-  # /tmp is often small.
-  work=$(mktemp -d /var/tmp/shoal-release.XXXXXX) || die 'cannot write to /var/tmp' 'free some disk space'
+  work=$(mktemp -d "$TEMPORARY/shoal-release.XXXXXX") || die "cannot write to $TEMPORARY" "$FREE_SPACE"
   trap 'rm -rf "$work"' EXIT
   trap 'exit 130' INT HUP TERM
 
@@ -64,7 +68,7 @@ main() {
   if [ "$IS_SIGNED" = yes ]; then download SHA256SUMS && download SHA256SUMS.minisig; fi
   mkdir "$work/release"
   tar -xzf "$work/$archive" -C "$work/release" --strip-components 1 --no-same-owner ||
-    die "cannot unpack the release in $work" 'free some disk space, then run the same command again'
+    die "cannot unpack the release in $TEMPORARY" "$FREE_SPACE"
   run_installer "$@"
 }
 

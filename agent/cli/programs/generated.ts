@@ -70,18 +70,20 @@ choose_public_address() {
 
 install_upload() {
   hash tar gzip 2>/dev/null || dnf -y install tar gzip </dev/null >&2 || die 'tar or gzip is missing' 'install both'
-  work=$(mktemp -d "$SHOAL_TEST_ROOT/var/tmp/shoal-setup.XXXXXX")
+  temporary=\${TMPDIR:-$SHOAL_TEST_ROOT/var/tmp}
+  work=$(mktemp -d "$temporary/shoal-setup.XXXXXX")
   trap 'rm -rf "$work"' EXIT
   trap 'exit 130' INT HUP TERM PIPE
-  tar -xf - -C "$work" --no-same-owner || die 'the upload failed' 'check the connection, and the free space in /var/tmp'
+  tar -xf - -C "$work" --no-same-owner || die 'the upload failed' "check the connection, and the free space in $temporary"
   if [ ! -e "$work/release.tar.gz" ]; then
     install_from "$work"
     return
   fi
   mkdir "$work/release"
-  if ! tar -xzf "$work/release.tar.gz" -C "$work/release" --strip-components 1 --no-same-owner || [ ! -e "$work/release/install.sh" ]; then
-    die 'the archive is not a release for a host' 'give --release a file such as shoal-VERSION-linux-x64.tar.gz'
-  fi
+  example='give --release a file such as shoal-VERSION-linux-x64.tar.gz'
+  tar -xzf "$work/release.tar.gz" -C "$work/release" --strip-components 1 --no-same-owner ||
+    die 'the disk is full, or the archive is not a release for a host' "free 250 MB in $temporary, or $example"
+  [ -e "$work/release/install.sh" ] || die 'the archive is not a release for a host' "$example"
   export INSTALL_SHOAL_ARCHIVE="$work/release.tar.gz"
   install_from "$work/release"
 }

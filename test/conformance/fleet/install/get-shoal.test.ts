@@ -45,10 +45,10 @@ beforeEach(async () => {
 });
 
 /** Runs the line as root of a user namespace, without a terminal, and with an empty /var/tmp. Fails if it leaves a file there. */
-async function install(args: string, env = {}) {
+async function install(args: string, env = {}, setup = ':') {
   const left = join(out, 'var-tmp');
   mkdirSync(left);
-  const line = `mount --bind ${left} /var/tmp; curl -fsSL ${address}/get-shoal.sh | sh -s -- ${args}`;
+  const line = `mount --bind ${left} /var/tmp; ${setup}; curl -fsSL ${address}/get-shoal.sh | sh -s -- ${args}`;
   const options = { env: { PATH: process.env.PATH, ...env } };
   const result = await new Promise((resolve) =>
     execFile(
@@ -94,5 +94,20 @@ it('asks for the address', async () => {
   expect(await install('--name first')).toEqual({
     exitCode: 2,
     output: expect.stringContaining('must be the address'),
+  });
+});
+
+const FILL_DISK = 'mount -t tmpfs -o size=4k full /var/tmp; head -c 4096 /dev/zero >/var/tmp/filler';
+
+it('names a full disk as the cause', async () => {
+  expect(await install(address, {}, FILL_DISK)).toEqual({
+    exitCode: 1,
+    output: expect.stringMatching(/error: cannot write .* to \/var\/tmp\nnext: free 250 MB .*TMPDIR/),
+  });
+});
+
+it('works in TMPDIR', async () => {
+  expect(await install(address, { TMPDIR: '/mnt' }, `mount -t tmpfs large /mnt; ${FILL_DISK}`)).toMatchObject({
+    exitCode: 0,
   });
 });

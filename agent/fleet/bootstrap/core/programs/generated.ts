@@ -42,7 +42,8 @@ mkdir -p "$work"
 chmod 700 "$work"
 exec 9<"$work"
 flock -n 9 || die 'another installation is running' "wait until it ends, $again"
-downloads=$(mktemp -d "$SHOAL_TEST_ROOT/var/tmp/shoal-join.XXXXXX") || die 'cannot write to /var/tmp' "free some disk space, $again"
+temporary=\${TMPDIR:-$SHOAL_TEST_ROOT/var/tmp}
+downloads=$(mktemp -d "$temporary/shoal-join.XXXXXX") || die "cannot write to $temporary" "free some disk space, $again"
 trap 'rm -rf "$work" "$downloads"; rmdir "$parent" 2>/dev/null || true' EXIT
 trap 'exit 130' INT HUP TERM
 rm -rf "$work/release"
