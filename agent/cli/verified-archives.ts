@@ -21,6 +21,7 @@ export function verifiedArchives(source: string): LocalRelease {
   const isArchive = source.endsWith('.tar.gz');
   const directory = isArchive ? dirname(source) : source;
   const sums = join(directory, 'SHA256SUMS');
+  requireFiles(source, sums);
   const read = (path: string) => readLocal(path, SUMS_BYTES_MAX).toString();
   const checksums = read(sums);
   const archives = [...checksums.matchAll(AGENT_ARCHIVE_LINE)]
@@ -34,4 +35,18 @@ export function verifiedArchives(source: string): LocalRelease {
       });
   }
   return { archives, checksums, signature: existsSync(`${sums}.minisig`) ? read(`${sums}.minisig`) : undefined };
+}
+
+function requireFiles(source: string, sums: string): void {
+  if (/^https?:\/\//i.test(source))
+    throw usageError(
+      'a release cannot be a URL: download the release first',
+      'put its archives, SHA256SUMS and SHA256SUMS.minisig into one directory, and give that directory',
+    );
+  if (!existsSync(source)) throw usageError(`${source} does not exist`);
+  if (!existsSync(sums))
+    throw usageError(
+      `a release needs its SHA256SUMS, even if it is unsigned, but ${sums} does not exist`,
+      'download SHA256SUMS, and SHA256SUMS.minisig if the release is signed, into the directory of the archive',
+    );
 }

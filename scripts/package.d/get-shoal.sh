@@ -18,6 +18,16 @@ die() { # CAUSE NEXT [EXIT-CODE]
   exit "${3:-1}"
 }
 
+help() {
+  cat <<HELP
+usage: curl -fsSL ADDRESS/get-shoal.sh | sudo sh -s -- ADDRESS [OPTIONS OF install.sh]
+
+Downloads Shoal $VERSION, compares it with its checksum, and runs its installer as root.
+ADDRESS is the URL of the folder in which the release is published. To list the installer's options, put --help after it.
+The download needs 250 MB in TMPDIR, or in /var/tmp if that is not set.
+HELP
+}
+
 check_machine() {
   [ "$(id -u)" = 0 ] || die 'the installer must run as root' 'pipe this script to: sudo sh -s -- ADDRESS'
   case $(uname -sm) in
@@ -49,6 +59,7 @@ run_installer() {
 
 main() {
   case ${1-} in
+    -h | --help) help && return ;;
     https://?* | http://?* | file:///?*) address=${1%/} && shift ;;
     *) die 'the first argument must be the address of the release' 'curl -fsSL ADDRESS/get-shoal.sh | sudo sh -s -- ADDRESS' 2 ;;
   esac

@@ -111,3 +111,7 @@ it('works in TMPDIR', async () => {
     exitCode: 0,
   });
 });
+
+it('prints its usage', async () => {
+  expect(await install('--help')).toEqual({ exitCode: 0, output: expect.stringMatching(/^usage: .*TMPDIR/s) });
+});

@@ -63,3 +63,11 @@ it('rejects a damaged archive in the CLI, in the agent and before the switch', a
   await installation.stage(createReadStream(at(ARCHIVE)));
   expect(await run()).toEqual(['1-a', 'The archive does not match its checksum']);
 });
+
+it('says what a release needs, if it is a URL or an archive alone', async () => {
+  const { at } = await hostSwitchingTo(HEALTHY);
+  expect(() => verifiedArchives(`https://example.com/${ARCHIVE}`)).toThrow('download the release first');
+  rmSync(at('SHA256SUMS'));
+  expect(() => verifiedArchives(at(ARCHIVE))).toThrow('needs its SHA256SUMS');
+  expect(() => verifiedArchives(at('typo'))).toThrow('typo does not exist');
+});
