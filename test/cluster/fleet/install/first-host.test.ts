@@ -107,3 +107,16 @@ it('adds the next host with the same command', { timeout: TIMEOUT_MS }, async ()
   await on('h2', 'sh /opt/shoal/current/install.sh uninstall --purge --yes');
   expect(await as('ann', 'shoal host add ann@h2')).toContain('h2 is healthy');
 });
+
+it('purges a host right after its removal, and refuses to install on a removed one', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const installer = 'sh /opt/shoal/current/install.sh';
+  const remove = () => as('ann', 'shoal host drain h2 --wait; shoal host rm h2 --yes');
+  await remove();
+  await on('h2', `${installer} uninstall --purge --yes`);
+  await as('ann', 'shoal host add ann@h2');
+  await remove();
+  await eventually('h2', 'curl -s http://127.0.0.1:7420/readyz').toContain('evicted');
+  await expect(on('h2', `${installer} --join`)).rejects.toThrow('was removed from its mesh');
+});

@@ -176,6 +176,7 @@ it('upgrades the mesh without restarting a container or failing a request', asyn
   for (const version of await onAll('shoal --version')) expect(version).toContain(NEW);
   for (const host of HOSTS)
     await eventually(host, 'systemctl show --value -p ActiveState shoal-upgrade').toBe('inactive');
+  await expect(on('h2', `sh /opt/shoal/${OLD}-*/install.sh`)).rejects.toThrow(`${OLD} is older than ${NEW}`);
 });
 
 it('leaves containers running and the loopback ports reserved when only the agent stops', async () => {
