@@ -42,7 +42,8 @@ mkdir -p "$work"
 chmod 700 "$work"
 exec 9<"$work"
 flock -n 9 || die 'another installation is running' "wait until it ends, $again"
-downloads=$(mktemp -d "$SHOAL_TEST_ROOT/var/tmp/shoal-join.XXXXXX") || die 'cannot write to /var/tmp' "free some disk space, $again"
+temporary=\${TMPDIR:-$SHOAL_TEST_ROOT/var/tmp}
+downloads=$(mktemp -d "$temporary/shoal-join.XXXXXX") || die "cannot write to $temporary" "free some disk space, $again"
 trap 'rm -rf "$work" "$downloads"; rmdir "$parent" 2>/dev/null || true' EXIT
 trap 'exit 130' INT HUP TERM
 rm -rf "$work/release"
@@ -59,6 +60,7 @@ hash tar gzip 2>/dev/null || dnf -y install tar gzip || die 'tar or gzip is miss
 mkdir "$work/release"
 tar -xzf "$work/release.tar.gz" -C "$work/release" --strip-components 1 --no-same-owner ||
   die "cannot unpack the release in $work" "free some disk space, $again"
+export INSTALL_SHOAL_FROM_MESH=true
 SHOAL_TOKEN_FILE=$work/token INSTALL_SHOAL_ARCHIVE=$work/release.tar.gz sh "$work/release/install.sh" --join "$@" 9<&-
 exit
 `;
