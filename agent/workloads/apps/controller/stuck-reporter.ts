@@ -36,14 +36,18 @@ export class StuckReporter {
   /**
    * Writes the records of stuck containers, and deletes those that no longer apply.
    *
-   * @param found the containers that could not be moved in this step
-   * @param isStill checks whether the record of a container that was not tried in this step still applies
+   * @param found the containers that could not be moved in this step. Of several reasons for one container, the first counts
+   * @param isStillStuck checks whether the record of a container that was not tried in this step still applies
    */
   async update(found: readonly Stuck[], isStillStuck: (id: ContainerId) => boolean): Promise<void> {
     const { catalog, clock, events, stuckByApp } = this.#deps;
     const known = new Map(stuckByApp.get(this.#app).map(({ value }) => [value.containerId, value]));
     const writes: Write[] = [];
+    const seen = new Set<ContainerId>();
     for (const { container, rule, reason } of found) {
+      // Each write starts another step, so two reasons that overwrite each other would never come to rest.
+      if (seen.has(container.id)) continue;
+      seen.add(container.id);
       const fields = toDetail(reason, 2_048);
       const before = known.get(container.id);
       known.delete(container.id);
