@@ -88,6 +88,7 @@ export const restores = {
   'restores.other-deploy':
     'The data is from deploy {number}, but the stack runs other code. To get that code too, restore the whole stack.',
   'restores.jobs-left-out': 'These jobs are not restored, because that would run them again: {names}.',
+  'restores.routes-return': 'These routes get back the policies and settings that they had in the backup: {routes}.',
   'restores.newer-apps': 'These apps are newer than the backup, and start again unchanged: {names}.',
   'restores.which-volume': 'Choose the volume of the file with shoal restore --only: {names}.',
   'restores.no-file-volume':

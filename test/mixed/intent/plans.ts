@@ -118,7 +118,7 @@ function compareNames(
       apps.some(({ name, change }) => name === app && ['remove', 'recreate'].includes(change)) ||
       diff.some((each) => each.app === app && each.field.startsWith('routes')) ||
       risks.some((each) => each.app === app) ||
-      notices.some(({ detail }) => detail.includes(`${address}:80 admits`));
+      notices.some(({ detail }) => /admits|get back/.test(detail) && detail.includes(`${address}:80`));
     if (before.facts.get(key) !== after.facts.get(key) && !isListed)
       report('changes a route that it does not list', key);
   }

@@ -6,10 +6,12 @@ import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/r
 import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { currentDeployOf } from '../../../stacks/deploys/core/history.ts';
 import { releaseCommandJobOf } from '../../../stacks/deploys/core/release-command-jobs.ts';
 import { openedUrls } from '../../../stacks/deploys/core/review/access-risks.ts';
+import { restorationOf } from '../../../stacks/deploys/core/route-changes.ts';
 import { fullNameOf, keyOfVolume, stackDataOf } from '../../../stacks/deploys/core/stack-data.ts';
 import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
 import { ordinaryAppsOf } from '../../../stacks/deploys/running-stack.ts';
@@ -53,7 +55,7 @@ export function reportInPlace(
 
   if (definition && old) reportDefinition(draft, stack, old, definition, changes);
   else if (!request.into) reportOtherDeploy(draft, backup);
-  if (definition) reportOpenedRoutes(draft, stack, definition, after);
+  if (definition) reportChangedRoutes(draft, stack, definition, after);
   if (old && !request.into) reportLostTargets(draft, stack, old, after);
 
   const restoresApps = Boolean(definition?.running || definition?.others.length);
@@ -97,11 +99,20 @@ function reportLostTargets(draft: Draft, stack: string, old: CatalogView, after:
   warn(draft, lost, (names) => msg('restores.targets-left-out', { names, stack }));
 }
 
-/** Warns of the routes of hand-made apps that return to weaker policies. The review of the source covers the others. */
-function reportOpenedRoutes(draft: Draft, stack: string, { document }: SavedApps, after: CatalogView): void {
+/** Warns of the routes of hand-made apps that change, and of each weaker policy. The review of the source covers the other routes. */
+function reportChangedRoutes(draft: Draft, stack: string, { document }: SavedApps, after: CatalogView): void {
   const before = liveRoutes(draft.before, stack).filter(({ app }) => document.apps.every(({ name }) => name !== app));
   for (const { message } of openedUrls(draft.before, { before, after: liveRoutes(after, stack) }))
     draft.report('warning', message);
+  const changed = before.filter((route) => {
+    const restored = liveRoute(after, stack, route.app, route.id);
+    return restored !== undefined && canonicalJson(restorationOf(restored)) !== canonicalJson(restorationOf(route));
+  });
+  warn(
+    draft,
+    changed.map((route) => formatRoute(route)),
+    (routes) => msg('restores.routes-return', { routes }),
+  );
 }
 
 /** Reports how the restored stack will differ from the saved one. */

@@ -72,6 +72,7 @@ export const restores = {
   'restores.no-definition': '备份 {backup} 只有数据，无法成为分叉。请用 --into 将其恢复到卷中。',
   'restores.other-deploy': '数据来自部署 {number}，但堆栈正在运行其他代码。如需同时恢复代码，请恢复整个堆栈。',
   'restores.jobs-left-out': '不会恢复这些任务，因为那会再次运行它们：{names}。',
+  'restores.routes-return': '这些路由将恢复为备份时的策略和设置：{routes}。',
   'restores.newer-apps': '这些应用比备份新，将原样重新启动：{names}。',
   'restores.which-volume': '请用 shoal restore --only 选择文件所在的卷：{names}。',
   'restores.no-file-volume': '备份 {backup} 中没有可恢复单个文件的卷。数据库只能整体恢复，或逐个表恢复。',

@@ -135,6 +135,20 @@ it('warns when the route of a hand-made app loses a policy', () =>
     expect(notices.map(({ detail }) => detail).join()).toContain('admin.test:80 admits more requests');
   }));
 
+it('names the routes of hand-made apps that get other settings, and no others', () =>
+  withBackups({ hosts: 1 }, async (site, { mesh, platform, succeeds }) => {
+    const route = { kind: 'route.put', stack: 'shop', app: 'admin', host: 'admin.test', targetPort: 80 } as const;
+    await succeeds({ ...deployOf('admin', 1), stack: 'shop' });
+    await mesh.run(1, { ...route, options: { policies: [{ allow: ['10.0.0.0/8'] }] } });
+    await mesh.run(1, { ...route, host: 'same.test' });
+    await site.backUp();
+    await mesh.run(1, { ...route, options: { policies: [] } });
+    const { notices } = await mesh.settle(platform().restores.plan('shop', {}, context));
+    expect(notices.map(({ detail }) => detail)).toContain(
+      'These routes get back the policies and settings that they had in the backup: admin.test:80.',
+    );
+  }));
+
 it('starts nothing on an empty volume unless it is told to', () =>
   withBackups({ hosts: 1 }, async (site, shop) => {
     await shop.mesh.run(1, { kind: 'volume.update', stack: 'shop', volume: 'one', backup: false });
