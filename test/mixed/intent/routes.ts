@@ -1,5 +1,6 @@
 import type { ProxyBackend } from '../../../agent/traffic/ingress/core/proxy-state.ts';
 import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
+import { SPREAD_MS } from '../mesh-state.ts';
 import type { Run } from '../run.ts';
 import { firstNameOf } from '../stack-names.ts';
 import { isTemporary } from '../test-app.ts';
@@ -22,7 +23,10 @@ function deniedByNames(route: Inventory['routes'][number], routes: Inventory['ro
 }
 
 /** Checks that each member's proxy applies the policies that the API shows, and sends requests only to containers that exist. */
-export function checkServedRoutes({ world, journal, members }: Run, { routes, containers }: Inventory): void {
+export function checkServedRoutes(
+  { world, journal, members, intent }: Run,
+  { routes, containers, atMs }: Inventory,
+): void {
   const addresses = containers.map(({ labels }) => labels[labelKeys.address]);
   const isGone = ({ address }: ProxyBackend['endpoints'][number]) => !addresses.includes(address);
   for (const host of members)
@@ -44,7 +48,9 @@ export function checkServedRoutes({ world, journal, members }: Run, { routes, co
         fail('other policy', `denies [${[...served]}], and not [${[...wanted]}]`);
       const backends = fallback && 'backend' in fallback ? [backend, fallback.backend] : [backend];
       const gone = backends.flatMap(({ endpoints }) => endpoints).find(isGone);
-      if (gone !== undefined) fail('removed container', `leads to ${gone.address}`);
+      // A container can crash at any moment, also in a settled mesh, and the proxies learn of that a moment later.
+      if (gone !== undefined && !intent.hasCrashedSince(route.stack, atMs - SPREAD_MS))
+        fail('removed container', `leads to ${gone.address}`);
     }
 }
 
