@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import crypto from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { syncBuiltinESMExports } from 'node:module';
@@ -86,8 +87,11 @@ export function virtualizeRuntime(clock: Clock): Disposable {
   };
   const timer =
     (method: 'after' | 'every') =>
-    (callback: (...args: unknown[]) => void, delayMs = 0, ...args: unknown[]) =>
-      new VirtualTimer(() => clock[method](Math.max(1, delayMs), () => callback(...args)));
+    (callback: (...args: unknown[]) => void, delayMs = 0, ...args: unknown[]) => {
+      // Like a real timer, it keeps the context of its request.
+      const run = AsyncLocalStorage.bind(() => callback(...args));
+      return new VirtualTimer(() => clock[method](Math.max(1, delayMs), run));
+    };
   const clear = (clearReal: typeof clearTimeout) => (handle: VirtualTimer | NodeJS.Timeout | undefined) =>
     handle instanceof VirtualTimer ? handle.close() : clearReal(handle);
   const randomBytes = (length: number) => Buffer.from(Array.from({ length }, () => Math.floor(clock.random() * 256)));

@@ -20,14 +20,17 @@ function forwardTo<T extends object>(current: () => T | undefined): T {
       const target = current();
       if (target === undefined) return forwardTo(() => Reflect.get(current() ?? {}, name) as object | undefined);
       const member: unknown = Reflect.get(target, name);
-      return typeof member === 'function' ? member.bind(target) : member;
+      if (typeof member !== 'function') return member;
+      // A download watches the catalog, and its listener is called outside the request.
+      if (name === 'watch') return (listener: () => void) => member.call(target, AsyncLocalStorage.bind(listener));
+      return member.bind(target);
     },
   });
 }
 
 /**
  * Creates one HTTP server for all agents of this process. Building one and compiling its schemas takes over a second, which is as much
- * as the rest of a run would take for each agent. The server keeps no state between requests, except for streams, which are not used.
+ * as the rest of a run would take for each agent. The server keeps no state between requests, except for the downloads that are under way.
  */
 export async function createSharedApi(): Promise<SendToAgent> {
   const servers = new AsyncLocalStorage<Server>();
