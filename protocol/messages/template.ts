@@ -64,12 +64,14 @@ export function render(templates: Templates, message: Message): string | undefin
     const template = Object.hasOwn(templates, code) ? templates[code] : undefined;
     if (template === undefined) return incomplete();
     lengthLeft -= template.length;
-    return template.replaceAll(PLACEHOLDER, (_, name: string, one?: string, many?: string, separator = ', ') => {
+    const text = template.replaceAll(PLACEHOLDER, (_, name: string, one?: string, many?: string, separator = ', ') => {
       const param = Object.hasOwn(params, name) ? params[name] : undefined;
       if (param === undefined) return incomplete();
       if (one === undefined || many === undefined) return renderList(param, separator);
       return (Array.isArray(param) ? param.length : param) === 1 ? one : many;
     });
+    // A template may end with a nested message, which can have a full stop of its own.
+    return /\}[.。]$/.test(template) ? text.replace(/(?<=\p{L}|\d)([.。])\1$/u, '$1') : text;
   }
   const text = renderOne(message);
   return isComplete ? text : undefined;

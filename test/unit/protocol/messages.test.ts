@@ -116,3 +116,11 @@ describe('every message code', () => {
     ).toEqual([]);
   });
 });
+
+it.each([
+  ['h2 is unreachable.', 'h2 is unreachable.'],
+  ['h2 is unreachable', 'h2 is unreachable.'],
+  ['cannot open ..', 'cannot open ...'],
+])('ends a sentence with one full stop after %j', (reason, text) => {
+  expect(formatMessage(msg('apps.drain-incomplete', { reasons: [reason] }))).toBe(text);
+});
