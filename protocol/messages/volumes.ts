@@ -128,7 +128,7 @@ export const volumes = {
   'volumes.other-copy-late':
     'The copy was discarded, because {host} was not ready in time. Try again when it is less busy.',
   'volumes.still-running': 'A job or container that uses the volume did not end in time. Stop it and try again.',
-  'volumes.host-unavailable': '{host} is unreachable or drained.',
+  'volumes.host-unavailable': '{host} is unreachable.',
   'volumes.host-cut-off':
     'The tunnel of {host} reaches no other host. Check it with `shoal doctor`, or choose another host.',
   'volumes.host-cordoned': '{host} is cordoned. Uncordon it, or choose another host.',

@@ -22,6 +22,14 @@ function isAnyLost({ records, stateOf }: VolumesContext, stack: string, names: r
   return holders.some((hostId) => stateOf(hostId) !== 'up');
 }
 
+/** Returns why a host takes no volume, if it is down, gone or drained. */
+export function whyNotUp({ view, stateOf }: VolumesContext, hostId: HostId): Message | undefined {
+  const state = stateOf(hostId);
+  if (state === 'up') return undefined;
+  const params = { host: view.nameOf(hostId) };
+  return state === 'drained' ? msg('volumes.host-cordoned', params) : msg('volumes.host-unavailable', params);
+}
+
 /** Returns why the replicas that mount these volumes could not run on a host. Each app is checked with a dry run of its auction. */
 async function whyUnfit(
   context: VolumesContext,
@@ -31,9 +39,10 @@ async function whyUnfit(
   signal: AbortSignal,
   { waitMs = 0, canBeSlow = false, checksOwnHost = false } = {},
 ): Promise<Message | undefined> {
-  const { view, records, auctioneer, stateOf, waitUntil } = context;
+  const { view, records, auctioneer, waitUntil } = context;
   const host = view.nameOf(hostId);
-  if (stateOf(hostId) !== 'up') return msg('volumes.host-unavailable', { host });
+  const unusable = whyNotUp(context, hostId);
+  if (unusable !== undefined) return unusable;
   if (!checksOwnHost && names.some((name) => currentCopy(records, stack, name)?.hostId === hostId)) return undefined;
   const forbidden = names.find((name) => !mayHold(records, hostId, stack, name, true));
   if (forbidden !== undefined) return msg('worker-data.not-allowed', { host, volume: `${stack}/${forbidden}` });

@@ -17,6 +17,7 @@ import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import type { StepOptions } from '../../foundation/operations/steps.ts';
 import { failureOf, LONG_TIMEOUT, STOPS_APPS } from '../../foundation/operations/steps.ts';
 import { isAppStopped } from '../../workloads/apps/core/stopped-stacks.ts';
+import { whyNotUp } from './choose-host.ts';
 import type { VolumesContext } from './context.ts';
 import { unusedVolumeWrites } from './core/cleanup-writes.ts';
 import { hasTakenEffect } from './core/copies.ts';
@@ -145,9 +146,10 @@ export const isBrieflyDown = ({ view, stateOf }: VolumesContext, hostId: HostId)
 
 /** Returns why the apps of an operation's volumes will not become healthy on a host. */
 export function failureOn(context: VolumesContext, operation: VolumeOperation, hostId: HostId): Message | undefined {
-  const { view, stateOf } = context;
+  const { view } = context;
   if (isBrieflyDown(context, hostId)) return undefined;
-  if (stateOf(hostId) !== 'up') return msg('volumes.host-unavailable', { host: view.nameOf(hostId) });
+  const unusable = whyNotUp(context, hostId);
+  if (unusable !== undefined) return unusable;
   const uses = activeUsesOf(context, operation);
   const failed = view
     .recordOf(hostId)

@@ -12,6 +12,7 @@ import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { rivalOf } from '../../foundation/operations/core/locks.ts';
 import { OUTAGE_MS } from '../../foundation/operations/core/steps.ts';
 import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
+import { whyNotUp } from './choose-host.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
 import { cleanupWrites } from './core/cleanup-writes.ts';
@@ -235,7 +236,8 @@ export class VolumeTasks {
     if (drain?.cancelRequested) return drain.isWithdrawn ? ended : cancelled;
     // Copying can wait for the target, but stopped apps must not.
     const mayWait = handoverOf(records, operation) === undefined && isBrieflyDown(this.#context, toHostId);
-    return mayWait || stateOf(toHostId) === 'up' ? undefined : unavailable(toHostId);
+    const reason = mayWait ? undefined : whyNotUp(this.#context, toHostId);
+    return reason && new ShoalError(stateOf(toHostId) === 'drained' ? 'unplaceable' : 'host-unreachable', reason);
   }
 
   /** Stops the running task, discards what is unfinished, and then releases the slot and the claim. The first reason counts. */

@@ -107,7 +107,7 @@ export const volumes = {
   'volumes.other-copy-failed': '{host} 上其他卷的复制失败，因此副本已丢弃。',
   'volumes.other-copy-late': '{host} 未能按时就绪，因此副本已丢弃。请在其不太繁忙时重试。',
   'volumes.still-running': '使用该卷的任务或容器未能按时结束。请停止后重试。',
-  'volumes.host-unavailable': '{host} 不可达或已排空。',
+  'volumes.host-unavailable': '{host} 不可达。',
   'volumes.host-cut-off': '{host} 的隧道无法连通任何其他主机。请运行 `shoal doctor` 检查，或选择其他主机。',
   'volumes.host-cordoned': '{host} 已被封锁。请解除封锁或选择其他主机。',
   'volumes.unfit': '{app} 无法在 {host} 上运行：{reason}',
