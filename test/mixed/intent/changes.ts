@@ -109,6 +109,7 @@ const stackRows: Rows = {
     may: [
       `${stack} bin`,
       ...(purge || sourceOnly ? ofStack(stack) : []),
+      ...(purge ? [`${stack} setting description|memory|limits`] : []),
       ...(volumes ? withParts(`${stack} volume *`) : []),
     ],
   }),
