@@ -76,6 +76,11 @@ export class MeshState {
     return this.#outages.some(({ isSplit, untilMs }) => isSplit && untilMs >= atMs);
   }
 
+  /** Checks whether an outage of at least `minMs` has lasted until some time since then. */
+  hadOutageSince(atMs: number, minMs: number): boolean {
+    return this.#outages.some(({ fromMs, untilMs }) => untilMs >= atMs && untilMs - fromMs >= minMs);
+  }
+
   /** Returns when every member must know a write from `atMs`: a moment later, or else once the mesh has recovered from its faults. */
   knownToAllMs(atMs: number): number {
     let knownMs = atMs + SPREAD_MS;

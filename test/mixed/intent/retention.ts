@@ -5,13 +5,17 @@ import { isUpstreamCache, stacks } from '../test-app.ts';
 import { keysOf, matches } from './inventory.ts';
 import type { Period } from './period.ts';
 
+const DAY_MS = 86_400_000;
+/** A timer that has waited for an absent host acts within this time of its return. */
+const TIMER_CHECK_MS = 120_000;
 /** The default of `--keep-last`, and the number of backups from before restores and release commands. */
 const KEPT_BACKUPS = 3;
 const KEPT_VERSIONS = 50;
 
 type Rule = (period: Period, words: readonly string[]) => boolean;
 
-const haveDaysPassed = ({ before, after }: Period): boolean => after.atMs - before.atMs > 86_400_000;
+const haveDaysPassed = ({ before, after, run }: Period): boolean =>
+  after.atMs - before.atMs > DAY_MS || run.mesh.hadOutageSince(before.atMs - TIMER_CHECK_MS, DAY_MS);
 
 /** Returns the lowest value that a number has had in a period, or has been asked to have. */
 function lowest({ before, after, allRequests }: Period, key: string): number {
