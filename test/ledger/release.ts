@@ -186,8 +186,8 @@ async function passGate(): Promise<boolean> {
   save({});
   installPackages();
   // The seeds come first. They find faults in any area, and each fix makes that area's files due again.
-  await playNewSeeds();
   await repeatFailedSeeds();
+  await playNewSeeds();
   await plantFaults();
   await runFiles('failed', 'new');
   await runFiles('changed');
