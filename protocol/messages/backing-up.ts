@@ -36,6 +36,7 @@ export const backingUp = {
   'backing-up.lost-in-mesh': 'The mesh has lost data of {count} {count|backup|backups}, such as {ids}',
   'backing-up.not-in-place': 'The volume could not be stored in {names}.',
   'backing-up.database-switched': 'The database was switched to other data during the backup. Take another backup.',
+  'backing-up.volume-added': 'The volume was created during the backup. Take another backup.',
   'backing-up.definition-too-large':
     'The records of stack "{stack}" in this backup exceed {max}. Restore only its data.',
   'backing-up.is-of-mesh': 'Backup {id} is of the whole mesh. Only a mesh admin can delete it, as a whole.',

@@ -101,6 +101,14 @@ export const switchedDatabases = (view: CatalogView, { volumes }: BackupRecord):
     return !isSame || databaseOperationOf(view, now)?.isCommitted;
   });
 
+/** Lists the volumes that a stack has got since its backup was planned. */
+export function addedVolumes(view: CatalogView, backup: BackupRecord, order: BackupOrder): PlannedVolume[] {
+  const known = [...backup.volumes, ...backup.leftOut, ...backup.failed];
+  return planStackBackup(view, backup.stack, order).volumes.filter(
+    (volume) => !known.some(({ stack, name }) => stack === volume.stack && name === volume.name),
+  );
+}
+
 /** Splits items into sets. Two items are in one set if a chain of shared keys joins them. */
 export function joinedBy<T>(items: readonly T[], keysOf: (item: T) => readonly string[]): T[][] {
   const sets = new Map<T, T[]>();

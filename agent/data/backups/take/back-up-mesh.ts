@@ -7,7 +7,13 @@ import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { backupWrite, stacksInBackup } from '../core/backups.ts';
 import { ownImagesOf } from '../core/coverage.ts';
 import { backupFailure, isOffSite, sumOf, withFailures } from '../core/places.ts';
-import { joinedBy, type StackBackupPlan, stacksToBackUp, switchedDatabases } from '../core/plan-backup.ts';
+import {
+  addedVolumes,
+  joinedBy,
+  type StackBackupPlan,
+  stacksToBackUp,
+  switchedDatabases,
+} from '../core/plan-backup.ts';
 import { meshDefinition } from '../definition.ts';
 import { scheduleOf } from '../schedules/core/schedules.ts';
 import { type BackupRun, recordFieldsOf } from './backup-run.ts';
@@ -117,9 +123,13 @@ export async function backUpCatalog(run: BackupRun): Promise<void> {
     const images = new Map(
       [...part.images, ...ownImagesOf(records, part.stack)].map((each) => [each.repository + each.digest, each]),
     );
-    const outdated = switchedDatabases(records, part).map((volume) =>
-      backupFailure('volume', volume, msg('backing-up.database-switched')),
-    );
+    // A restore needs the data of each volume that the archive names.
+    const outdated = [
+      ...switchedDatabases(records, part).map((each) =>
+        backupFailure('volume', each, msg('backing-up.database-switched')),
+      ),
+      ...addedVolumes(records, part, run).map((each) => backupFailure('volume', each, msg('backing-up.volume-added'))),
+    ];
     return withFailures({ ...part, definition, images: [...images.values()] }, outdated);
   });
   const record: MeshBackupRecord = { ...recordFieldsOf(run), definition, hostPaths };

@@ -32,6 +32,7 @@ export const backingUp: Record<keyof typeof english, string> = {
   'backing-up.lost-in-mesh': '网格已丢失 {count} 个备份的数据，例如 {ids}',
   'backing-up.not-in-place': '该卷未能存入 {names}。',
   'backing-up.database-switched': '数据库在备份期间切换到了其他数据。请重新备份。',
+  'backing-up.volume-added': '该卷是在备份期间创建的。请重新备份。',
   'backing-up.definition-too-large': '此备份中堆栈“{stack}”的记录超过了 {max}。请只恢复它的数据。',
   'backing-up.is-of-mesh': '备份 {id} 是整个网格的备份，只能由网格管理员整体删除。',
   'backing-up.admin-deletes': '备份 {id} 也保存在异地，因此只有网格管理员才能删除。',

@@ -202,6 +202,22 @@ it(
   }),
 );
 
+it('is partial if a stack gets a volume after its last copy', () =>
+  withShop(async ({ mesh, second }) => {
+    const create = (volume: string) =>
+      deployed(mesh, 1, { kind: 'volume.create', stack: 'shop', volume, hostId: second.id });
+    const slow = readSlowly(mesh, second);
+    const ofMesh = await begin(mesh, 1, { kind: 'backup.create', places: ['main'] });
+    await mesh.until('the first copy', () => slow.mock.calls.length > 0);
+    await create('early');
+    await mesh.until('its record', () => stacksInBackup(second.platform.resources.view, backupIdOf(ofMesh)).length > 0);
+    slow.mockClear();
+    await mesh.until('the last copy', () => slow.mock.calls.length > 0);
+    await create('late');
+    expect((await mesh.finished(1, ofMesh)).problem?.detail).toMatch(/is partial.*shop\/late.*created during/);
+    expect((await savedOf(mesh, 'shop')).record.volumes.map(({ name }) => name)).toEqual(['early', 'one', 'two']);
+  }));
+
 it('copies all hosts at one instant, also for more stacks than a host has slots, and the hosts of a mesh side by side', () =>
   withShop(async (site) => {
     const { mesh, first, second, steward } = site;
