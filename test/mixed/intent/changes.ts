@@ -68,6 +68,7 @@ const ofStack = (stack: string) => [
   `${stack} app * route *`,
   `${stack} app * setting *`,
   `${stack} app * version *`,
+  `${stack} database * *`,
   `${stack} bin|git|variable|password`,
   `${stack} secret|database|link|build-definition|backup-schedule|updates *`,
 ];
@@ -257,6 +258,8 @@ const dataRows: Rows = {
       `* database ${DATABASE}`,
       `* database ${DATABASE} *`,
       `* secret ${DATABASE}.database-password`,
+      // A fork has its own copy of a linked database, whose name gets a suffix if it is taken.
+      `${stack} database * version`,
       `${stack} volume * copy`,
     ];
     return { may: isDataOnly || only ? ofData : [...ofData, ...ofStack(stack), `${stack} volume * setting *`] };
