@@ -1,7 +1,7 @@
 import type { CopyFacts, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
-import { copiesOf, currentCopy, generationOf, readVolume, runningOperationOf, volumeWrite } from './copies.ts';
+import { copiesOf, currentCopy, ensureVolumeWrite, generationOf, readVolume, runningOperationOf } from './copies.ts';
 import { changeCopies } from './copy-writes.ts';
 import { mustRestore } from './deletions.ts';
 import type { HostStates } from './locations.ts';
@@ -37,5 +37,5 @@ export function decideAssignment(
     // Records arrive in any order, so the copy that has replaced a retired one may still be on its way.
     return [];
   }
-  return [volumeWrite(record), ...changeCopies(view, { do: 'activate', copy, with: { isDisposable: true } })];
+  return [ensureVolumeWrite(record), ...changeCopies(view, { do: 'activate', copy, with: { isDisposable: true } })];
 }

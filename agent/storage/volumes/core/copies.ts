@@ -47,6 +47,9 @@ export const volumeWrite = (volume: VolumeRecord): Write => ({
   value: volume,
 });
 
+/** Creates a volume if it does not exist. Unlike `volumeWrite`, it never undoes a setting that a user has changed on another host. */
+export const ensureVolumeWrite = (volume: VolumeRecord): Write => ({ ...volumeWrite(volume), isFollowUp: true });
+
 /** Returns the operation that holds the lock of a volume. */
 export function runningOperationOf(
   view: CatalogView,

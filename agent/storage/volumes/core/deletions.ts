@@ -6,7 +6,7 @@ import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { appRecords, runRecords } from '../../../workloads/apps/records.ts';
 import { deletionRecords } from '../records.ts';
-import { currentCopy, readVolume, volumeWrite } from './copies.ts';
+import { currentCopy, ensureVolumeWrite, readVolume, volumeWrite } from './copies.ts';
 import { changeCopies } from './copy-writes.ts';
 import { usesOfAll } from './mounts.ts';
 
@@ -54,7 +54,7 @@ export function mayBeRestored(view: CatalogView, copy: VolumeCopy): boolean {
 export function restoreVolume(view: CatalogView, { volume, copy }: VolumeDeletion): Write[] {
   const { stack, name } = volume;
   return [
-    volumeWrite(readVolume(view, stack, name) ?? volume),
+    ensureVolumeWrite(readVolume(view, stack, name) ?? volume),
     { key: deletionRecords.key(stack, name), value: undefined },
     ...(copy ? changeCopies(view, { do: 'undelete', copy }) : []),
   ];

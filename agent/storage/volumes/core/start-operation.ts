@@ -11,7 +11,7 @@ import {
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { volumeRecords } from '../records.ts';
-import { runningOperationOf, volumeWrite } from './copies.ts';
+import { ensureVolumeWrite, runningOperationOf } from './copies.ts';
 import type { OnVolumes, VolumeOperationType } from './operations.ts';
 import { volumeLockOf } from './operations.ts';
 
@@ -49,7 +49,7 @@ interface Start<Input> {
   readonly input: Omit<Input, keyof OnVolumes>;
 }
 
-/** Starts an operation on local volumes of one stack, unless one of them is busy. It writes the volumes, which may be new. */
+/** Starts an operation on local volumes of one stack, unless one of them is busy. It creates those that are new. */
 export function startOperation<Input extends OnVolumes>(
   type: VolumeOperationType<Input>,
   { volumes, hostId, title, locks = [], ...own }: Start<NoInfer<Input>>,
@@ -66,7 +66,7 @@ export function startOperation<Input extends OnVolumes>(
       { ...fields, locks: [...names.map(volumeLockOf), ...locks] },
       view,
       context,
-      ...volumes.map(volumeWrite),
+      ...volumes.map(ensureVolumeWrite),
     );
   return started.ok ? { ...started, primaryKey: volumeRecords.key(stack, name) } : started;
 }

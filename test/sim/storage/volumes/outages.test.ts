@@ -212,3 +212,16 @@ it('a move shows its rate and the time left, but only while it copies', () =>
     await expectSuccess(mesh, id);
     expect(step()).not.toHaveProperty('bytesPerS');
   }));
+
+it('a move keeps a setting that was changed before on the other side of a partition', () =>
+  onMesh(three, async (mesh) => {
+    const { steward, source, target } = await database(mesh);
+    cutOff(mesh, steward);
+    await mesh.advance(OUTAGE_MS);
+    await mesh.run(steward.number, { kind: 'volume.update', ...onData, backupMode: 'stop' });
+    await deployed(mesh, source.number, { kind: 'volume.move', ...onData, toHostId: target.id });
+    mesh.heal();
+    await mesh.advance(OUTAGE_MS);
+    for (const { platform } of mesh.hosts)
+      expect(platform.volumes.list('team')).toMatchObject([{ hostId: target.id, backupMode: 'stop' }]);
+  }));

@@ -13,7 +13,7 @@ import { lockNameIn, runningOperationsOf } from '../../../../foundation/operatio
 import { operationType } from '../../../../foundation/operations/core/operation-type.ts';
 import { fullNameOf } from '../../../../stacks/deploys/core/stack-data.ts';
 import { splitContent } from '../../../../stacks/deploys/core/stacks.ts';
-import { currentCopy, readVolume, volumeWrite } from '../../../../storage/volumes/core/copies.ts';
+import { currentCopy, ensureVolumeWrite, readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { databaseLock, haDatabaseOn } from '../../../../storage/volumes/core/database-owners.ts';
 import { volumeLockOf } from '../../../../storage/volumes/core/operations.ts';
 import { hostNameOf, refuseWork } from '../../../../storage/volumes/core/start-operation.ts';
@@ -81,7 +81,7 @@ export function startRestore(
   if (busy !== undefined) return busy;
   const repeated = targets.map(fullNameOf).find((name, index, all) => all.indexOf(name) < index);
   if (repeated !== undefined) return refuse('conflict', msg('restores.repeated', { volume: repeated }));
-  const writes = volumes.map(volumeWrite);
+  const writes = volumes.map(ensureVolumeWrite);
   for (const each of new Set([stack, ...targets.map((target) => target.stack)])) {
     const created = readStack(view, each) ? undefined : putStack({ kind: 'stack.put', stack: each }, view, context);
     if (created?.ok === false) return created;
