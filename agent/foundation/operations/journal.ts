@@ -162,12 +162,16 @@ export class Journal implements Disposable {
     return saved;
   }
 
+  /** A write that is repeated, as on a full disk, keeps its time. Otherwise the operation would seem to make progress. */
   async #storeWithRetries(amend: Amend | undefined): Promise<void> {
+    const updatedAt = timestamp({ nowMs: this.#deps.clock.nowMs() });
     for (let attempt = 1; ; attempt++) {
       try {
         const changes = this.#changes;
-        await this.#deps.steward.change(this.#stewardKey, () => this.#writes(amend));
+        await this.#deps.steward.change(this.#stewardKey, () => this.#writes(amend, updatedAt));
         this.#savedChanges = changes;
+        // The deadline that users see counts from the last write, and the time limit of a step starts only now.
+        if (attempt > 1) this.change({}, 'progress');
         return;
       } catch (error) {
         this.#unsaved = 'state';
@@ -179,12 +183,11 @@ export class Journal implements Disposable {
   }
 
   /** Runs in the queue of the steward key, so a command such as a cancellation comes either before it or after it. */
-  #writes(amend: Amend | undefined): Write[] {
+  #writes(amend: Amend | undefined, updatedAt: string): Write[] {
     const { record = this.record, writes = [] } = amend?.(this.record) ?? {};
     this.#unsaved = undefined;
     this.#cancelTimer?.();
     this.#sizeBytes = sizeBytesOf(record);
-    const updatedAt = timestamp({ nowMs: this.#deps.clock.nowMs() });
     return [operationWrite({ ...record, updatedAt, steps: fitSteps(record) }), ...writes];
   }
 }
