@@ -17,7 +17,7 @@ export const sources = {
   'sources.restricted-value':
     'A coding agent may not use a stored value in a new place: {names}. Undo that change, or ask a user to deploy it once',
   'sources.need-in-copy':
-    '{name} would get access that was not accepted for the original stack: {need}. Free that name in the mesh, or change the setting in the original stack',
+    "{name} would get access that was not accepted for the original stack: {need}. Give it to the stack's team, free that name in the mesh, or change the setting in the original stack",
   'sources.need-ended':
     'Version {version} of {app} has access that is not accepted for the files of {stack}: {needs}. Roll back the whole stack, which asks for it again, or give it yourself: shoal deploy {stack}/{app} --from {version}',
   'sources.too-many-needs':

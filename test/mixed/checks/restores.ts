@@ -4,7 +4,7 @@ import { planRestore, storesOf } from '../actions/backups.ts';
 import { isAccepted, kindOf } from '../client.ts';
 import type { Run } from '../run.ts';
 import { adminDoes, settle } from '../settle.ts';
-import { stacks } from '../test-app.ts';
+import { stacks, TEAM_DOMAIN } from '../test-app.ts';
 import { followedVolumes, watchRestore } from './restored-data.ts';
 
 /** A removed fork needs a new name, and a database cannot take that of an ordinary app. */
@@ -71,6 +71,9 @@ async function restore(run: Run, backup: StackBackup, takenAtMs: number, listedA
     (isAccepted(reply) && (await run.admin().get('getOperation', { params: { operation } }))) || reply;
   await checkResult(operation);
   if (problem && /database-unknown/.test(kindOf(problem)) && (await predatesAdoption(run, backup))) return true;
+  // The stack's team has owned a domain of the backup's routes, and no longer does.
+  if (problem && /need-in-copy/.test(kindOf(problem)) && (await namesForeignDomain(run, stack, problem.detail)))
+    return true;
   // With fewer than three members, a highly available database is restored as a single server.
   if (problem && /ha\.needs-hosts/.test(kindOf(problem)) && run.members.length < 3) return true;
   // The backup may have a release that crashes.
@@ -86,6 +89,13 @@ async function restore(run: Run, backup: StackBackup, takenAtMs: number, listedA
       journal.fail('backups restore', 'rows are missing', `${id} of ${store} lacks ${missing[0]} to ${missing.at(-1)}`);
   }
   return true;
+}
+
+async function namesForeignDomain(run: Run, stack: string, detail: string): Promise<boolean> {
+  const teams = await run.admin().list('listTeams');
+  const { owned = [] } =
+    teams.find((team) => team.owned.some((each) => each.kind === 'stack' && each.name === stack)) ?? {};
+  return detail.includes(`domain=www.${TEAM_DOMAIN}`) && owned.every((each) => each.name !== TEAM_DOMAIN);
 }
 
 /** A backup from before `shoal db adopt` does not have the database's login, so it is restored only with `--as` or `--into`. */

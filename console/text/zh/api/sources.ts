@@ -8,7 +8,8 @@ export const sources = {
   'sources.restricted-risk': '编码代理不能确认此项，请撤销该更改，或让用户来部署：{risk}',
   'sources.restricted-loss': '编码代理不能移除或替换此项：{name}。请撤销该更改，或让用户来部署',
   'sources.restricted-value': '编码代理不能在新的位置使用已存储的值：{names}。请撤销该更改，或让用户部署一次',
-  'sources.need-in-copy': '{name} 将获得原堆栈未接受的访问权限：{need}。请在网格中释放该名称，或在原堆栈中更改该设置',
+  'sources.need-in-copy':
+    '{name} 将获得原堆栈未接受的访问权限：{need}。请将其授予堆栈所属的团队、在网格中释放该名称，或在原堆栈中更改该设置',
   'sources.need-ended':
     '{app} 的版本 {version} 拥有 {stack} 的文件未被接受的访问权限：{needs}。请回滚整个堆栈以重新确认，或自行授予：shoal deploy {stack}/{app} --from {version}',
   'sources.too-many-needs': '{name} 新要求的堆栈外访问权限超过 {max} 项。请删除一部分，或分步部署',
