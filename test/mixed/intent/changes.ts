@@ -70,7 +70,7 @@ const ofStack = (stack: string) => [
   `${stack} app * version *`,
   `${stack} database * *`,
   `${stack} bin|git|variable|password`,
-  `${stack} secret|database|link|build-definition|backup-schedule|updates *`,
+  `${stack} git|secret|database|link|build-definition|backup-schedule|updates *`,
 ];
 
 type Rows = { readonly [N in RouteName]?: (request: Sent<N>) => Changes };
