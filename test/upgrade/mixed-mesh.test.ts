@@ -220,16 +220,9 @@ describe.each(['older', 'newer'])('a simulated mesh of both builds, with a stewa
         await mesh.advance(500);
         for (const to of [roles.twin, roles.other])
           if (onlyReplica(mesh).host.number !== to) await succeeded(mesh, await move(to));
-        if (fate !== 'stays mixed') {
-          // As within one version, a restart of the source or the target fails the move, and leaves the volume where it was.
-          const id = await move(roles.twin);
-          await mesh.advance(300);
-          for (const number of oldHosts(roles)) await upgrade(mesh, number);
-          for (const { number } of mesh.hosts)
-            expect(await mesh.finished(number, id)).toMatchObject({ state: 'failed' });
-          expect(onlyReplica(mesh).host.number).toBe(roles.other);
-        }
-        await succeeded(mesh, await move(roles.twin));
+        const id = await move(roles.twin);
+        await mesh.advance(300);
+        await finish(mesh, roles, id);
         expect(onlyReplica(mesh).host.number).toBe(roles.twin);
         checkRows();
       }),
