@@ -149,7 +149,6 @@ export const themes: readonly Theme[] = [
     changes: [
       ...moves('add-member add-member', IN_RED),
       ...moves('add-ssh-key remove-user create-user create-token create-team-robot'),
-      ...moves('add-ssh-key create-token').map((credential) => inTurn(credential, ...moves('remove-user create-user'))),
     ],
     faults: moves('partition'),
     reactions: [...moves('remove-member add-member', IN_RED), ...moves('revoke-token')],

@@ -8,7 +8,7 @@ export const ROOT = join(import.meta.dirname, '../..');
 /** The folders of the tests for each subject, which is the first word of a patch's name. */
 export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   data: ['data', 'storage'],
-  rights: ['tenancy', 'foundation/access'],
+  rights: ['tenancy', 'foundation/access', 'foundation/users'],
   rollouts: ['workloads/apps', 'stacks/deploys'],
   routing: ['traffic'],
   placement: ['workloads'],

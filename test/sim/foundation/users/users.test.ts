@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { sshKeyActor } from '../../../../agent/foundation/access/core/ssh-key-actor.ts';
 import { idOfHash } from '../../../../agent/foundation/access/core/token-actor.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { onMesh } from '../../framework/agent-scenario.ts';
@@ -104,10 +105,15 @@ it('a removal wins over later edits across a partition, and a new user of that n
     const { token: late, secretHash } = mesh.host(3).platform.users.newSecret();
     const userId = mesh.host(3).platform.users.list()[0]?.id ?? '';
     await mesh.run(3, { kind: 'session.create', user: 'ann', userId, passwordHash: '', secretHash });
+    const key = { id: 'a'.repeat(32), name: 'laptop', fingerprint: `SHA256:${'a'.repeat(43)}` };
+    await mesh.run(3, { kind: 'ssh-key.add', ...key }, { actor: { id: 'ann', role: 'member' } });
+    const actorOfKey = () => sshKeyActor(mesh.host(3).platform.resources.view, key.id, mesh.clock.nowMs());
+    expect(actorOfKey()).toMatchObject({ id: 'ann' });
     mesh.heal();
     await mesh.advance(60_000);
     expect(mesh.hosts.flatMap(({ platform }) => platform.users.list())).toEqual([]);
 
     expect(await actorOn(mesh, 3, await addUser(mesh, 'ann'))).toMatchObject({ role: 'member', teams: [] });
     for (const token of [old, late]) expect(await actorOn(mesh, 3, token)).toBeUndefined();
+    expect(actorOfKey()).toBeUndefined();
   }));
