@@ -48,7 +48,9 @@ it('lets the service of a stack wait for a machine, and keeps its volume even af
   await succeeds(id);
   await mesh.run(self, { kind: 'app.scale', ...web, replicas: 0 });
   await succeeds((await mesh.run(self, { kind: 'host.drain', hostId: worker.id, moves: [] })).operationId);
-  await mesh.run(self, { kind: 'host.remove', hostId: worker.id });
+  const removal = { kind: 'host.remove', hostId: worker.id } as const;
+  await expect(mesh.run(self, removal)).rejects.toThrow('it has the last copy of this data');
+  await mesh.run(self, { ...removal, force: true });
   await mesh.advance(2 * MINUTE_MS);
   expect([cloud.machines.length, problems()]).toEqual([1, expect.stringContaining('may still have data')]);
 });
