@@ -17,6 +17,8 @@ export interface Move {
 export interface Fit {
   readonly least: number;
   readonly most: number;
+  /** The move that must end first, because the replicas fit only next to its replicas. */
+  readonly after?: Move;
 }
 
 export interface Market {
@@ -221,7 +223,7 @@ export function* fitOf(move: Move, market: Market, isFollowed = false): Generato
     following = Math.min(following, bid ? slotsLeft(move, [{ host, bid }], market, true) : 0);
     yield;
   }
-  return { least: Math.max(least, following), most };
+  return following > least ? { least: following, most, after: companion } : { least, most };
 }
 
 /** Other replicas can exclude a workload from a host only through its affinity rules, its limit per host or a fixed port. */

@@ -171,6 +171,13 @@ function whyUnsure({ workload, to }: Move, scenario: Scenario, bids: Bids): Outa
     : { until, reason: msg('whatif.host-doubtful', { host }), remedy: { text: msg('whatif.check-host', { host }) } };
 }
 
+/** Replicas that follow another app to its new host are stopped for as long as that app. */
+function following(attempt: Attempt, companion: Attempt | undefined): Attempt {
+  if (companion === undefined) return attempt;
+  const estimatedMs = Math.max(attempt.outage.estimatedMs ?? 0, companion.outage.estimatedMs ?? 0);
+  return { ...attempt, outage: { ...attempt.outage, estimatedMs } };
+}
+
 /** Splits the replicas of an auction into those that fit, those that might, and those that do not. */
 function outcomesOf(attempt: Attempt, { least, most }: Fit, scenario: Scenario, bids: Bids): Stopped[] {
   const { workload, count, outage } = attempt;
@@ -225,8 +232,9 @@ export function* findOutages(
     const unfit = together.find(([{ count }, { most }]) => most < count);
     const isUnsure = together.some(([{ count }, { least }]) => least < count);
     const { workload, count } = attempt;
+    const companion = fit.after && attempts.find((other) => other === fit.after);
     if (unfit === undefined)
-      stopped.push(...outcomesOf(attempt, isUnsure ? { ...fit, least: 0 } : fit, scenario, bids));
+      stopped.push(...outcomesOf(following(attempt, companion), isUnsure ? { ...fit, least: 0 } : fit, scenario, bids));
     else stopped.push({ workload, count, outage: unfitOutage(unfit[0], scenario), isUnplaced: true });
     yield;
   }

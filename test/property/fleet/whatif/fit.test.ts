@@ -166,6 +166,6 @@ it.each([
 
 it('lets a replica follow the app that it must be with', () => {
   const moves = [moveOf(0, 1, {}), moveOf(1, 1, { affinity: [{ app: 'g/a0', rule: 'with', required: true }] })];
-  expect(predict([5, 5].map(hostOf), moves)[1]).toEqual({ least: 1, most: 1 });
+  expect(predict([5, 5].map(hostOf), moves)[1]).toEqual({ least: 1, most: 1, after: moves[0] });
   expect(predict([5, 1].map(hostOf), moves)[1]).toEqual({ least: 0, most: 1 });
 });

@@ -135,6 +135,8 @@ it('does not say that a global app stays down if it follows another app', { tags
   compare(fillRandomly)(7),
 );
 
+it.each([12, 22])('says that an app stops for as long as the app that it follows (seed %i)', compare(fillRandomly));
+
 it('says that a global app stops if its only replica is on a cordoned host', () => compare(fillRandomly)(16));
 
 it.each(seeds(50))('never wrongly says that competing replicas fit (seed %i)', compare(fillTightly));
