@@ -148,7 +148,7 @@ it('says why a push has failed, and deploys a waiting one after its plan is conf
   await check('waiting');
   await page.getByRole('checkbox').check();
   await inDialog('Deploy').click();
-  await heading(/deployed/);
+  await heading(/succeeded/);
 });
 
 it('lists the deploys with their changes, and merges the logs of the apps', async () => {
