@@ -214,6 +214,14 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       poolDriver: new ExecutableDriver({ directory: '/etc/shoal/pool-drivers', env: process.env }),
       dnsClient: udpDnsClient(),
     });
+    // This blocks the event loop, so on a slow machine the watchdog would take it for a hang.
+    const api = isWorker
+      ? createWorkerHealth(() => services.platform.readiness())
+      : await (await import('./api.ts')).createApi({
+          platform: services.platform,
+          log,
+          console: await listConsoleFiles(),
+        });
     await services.start();
     started.defer(() => services.stop());
     // The controllers run from the next timer on, and the first of them may never return.
@@ -230,13 +238,6 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     if (tls !== undefined) thread.serveTls(await registryTls(config, tls));
     thread.serveBackend(services.registry);
     started.defer(() => thread.stopServing());
-    const api = isWorker
-      ? createWorkerHealth(() => services.platform.readiness())
-      : await (await import('./api.ts')).createApi({
-          platform: services.platform,
-          log,
-          console: await listConsoleFiles(),
-        });
     started.defer(() => api.close());
     started.use(await listenSocket(api.server, dataFiles.apiSocket(config.dataDir), log).catch(socketFailed));
     await listen(api, config.api);
