@@ -7,8 +7,8 @@ qemu_options() { # ACCELERATOR, sets QEMU
   [[ $1 != kvm ]] || cpu=host
   # Each instruction takes one nanosecond on the guest's clock, however long its emulation takes.
   [[ $1 != icount ]] || accelerator=(-accel tcg -icount shift=0)
-  QEMU=(qemu-system-x86_64 "${accelerator[@]}" -cpu "$cpu" -m "${SHOAL_VM_MEMORY:-2048}" -nodefaults -display none -no-reboot -serial stdio
-    -kernel "$DATA/image/kernel" -initrd "$DATA/image/initrd")
+  QEMU=(qemu-system-x86_64 "${accelerator[@]}" -cpu "$cpu" -smp "${SHOAL_VM_CPUS:-1}" -m "${SHOAL_VM_MEMORY:-2048}"
+    -nodefaults -display none -no-reboot -serial stdio -kernel "$DATA/image/kernel" -initrd "$DATA/image/initrd")
 }
 
 # In a nested virtual machine, /dev/kvm can exist although every guest hangs. So the trial must get as far as running a program.

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { Container } from '../../protocol/schemas/foundation/host.ts';
 import { PostgresWriter, queryPostgres } from '../framework/postgres-writer.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
@@ -42,6 +42,8 @@ async function createDatabase(): Promise<void> {
 }
 
 beforeAll(async () => {
+  // One emulated CPU cannot keep up with the health checks, Patroni and etcd, whose retries then use all of it.
+  vi.stubEnv('SHOAL_VM_CPUS', '2');
   await Promise.all([startGuests(1), createDatabase()]);
   await connectNetworks();
   await install(JSON.parse(await shoal('token create --json')).token);
