@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { Container } from '../../protocol/schemas/foundation/host.ts';
 import { PostgresWriter, queryPostgres } from '../framework/postgres-writer.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
-import { install, removeGuests, startGuests, vm } from './guests.ts';
+import { install, on, removeGuests, startGuests, vm } from './guests.ts';
 
 // Only the primary runs in a guest. Three emulated guests would be too slow for the timeouts of Patroni and etcd.
 
@@ -17,6 +17,22 @@ async function hostsOf(role: string): Promise<string[]> {
   return all.flatMap(({ ready, roles, hostName, hostStatus }) =>
     ready && hostStatus === 'alive' && roles?.some(({ name }) => name === role) ? hostName : [],
   );
+}
+
+/** Patroni promotes another replica if the candidate is slow to answer, so it may take several switchovers. */
+async function promote(name: string): Promise<void> {
+  const patronictl = (line: string) => shoal(`exec shop/db/0 -- patronictl -c /run/shoal-ha/patroni.yml ${line}`);
+  async function switchOver(): Promise<boolean> {
+    const members: { Member: string; Role: string }[] = JSON.parse(await patronictl('list --format json'));
+    const isLeader = members.some(({ Member, Role }) => Member === name && Role === 'Leader');
+    if (!isLeader) await patronictl(`switchover --force --candidate ${name}`);
+    return isLeader;
+  }
+  // Without a leader, each role check opens a connection to PostgreSQL, and an emulated Patroni has time for nothing else.
+  const rule = 'OUTPUT -p tcp --dport 8008 -j REJECT';
+  await on('v1', `iptables -I ${rule}`);
+  await expect.poll(switchOver).toBe(true);
+  await on('v1', `iptables -D ${rule}`);
 }
 
 /** Lets the guests' gateway route to the cluster's hosts. */
@@ -55,8 +71,7 @@ it('moves a replica to the guest, and makes it the primary', async () => {
   // A slow guest refuses containers while its network starts.
   await expect.poll(() => shoal('volume move shop/db-data-1@2 --to v1'), { timeout: 1_200_000 }).toBeDefined();
   await expect.poll(() => hostsOf('sync')).toContain('v1');
-  const name = (await shoal('exec shop/db/2 -- sh -c', 'cat /var/lib/shoal-ha/*/name')).trim();
-  await shoal(`exec shop/db/0 -- patronictl -c /run/shoal-ha/patroni.yml switchover --force --candidate ${name}`);
+  await promote((await shoal('exec shop/db/2 -- sh -c', 'cat /var/lib/shoal-ha/*/name')).trim());
   await expect.poll(() => hostsOf('primary')).toEqual(['v1']);
 });
 
@@ -82,7 +97,7 @@ it('loses no commit when the primary loses power and its page cache', async () =
   expect(lost).toEqual([]);
 
   await vm('on', 'v1');
-  await expect.poll(() => hostsOf('sync')).toContain('v1');
+  await expect.poll(() => hostsOf('sync'), { timeout: 1_200_000 }).toContain('v1');
   await expect
     .poll(async () => missingIn(await shoal('exec shop/db/2 -- psql -U app -Atc', 'SELECT n FROM written')))
     .toEqual([]);
