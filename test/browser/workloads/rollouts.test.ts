@@ -303,7 +303,7 @@ it('sets and shows a quota, an upstream registry, a bandwidth limit and a retent
     .click();
   await dialog().getByLabel('Upload to other hosts').fill('50m');
   await dialog().getByRole('button', { name: 'Save' }).click();
-  await page.getByText('50m/s').waitFor();
+  await page.getByText('50 MiB/s').waitFor();
   await press('Verify');
   await succeeded();
   await page.goto(`${proxy.url}/#/images/team%2Fbig`);
