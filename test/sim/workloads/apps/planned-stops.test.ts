@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { verbatim } from '../../../../protocol/messages/message.ts';
+import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, drain, onMesh } from '../../framework/agent-scenario.ts';
 import { electedApp } from './elected-app.ts';
 
@@ -44,4 +45,27 @@ it('keeps an unhealthy replica running at the deadline while the others are unhe
         .every(({ ready }) => !ready),
     );
     expect((await mesh.finished(1, await drain(mesh, 1, 2, 1_000))).problem?.detail).toContain('keeps running');
+  }));
+
+/** Restarts an elected app whose followers are unhealthy for `electionMs` after their primary has stopped. */
+async function restartWithElection(mesh: MemoryMesh, electionMs: number) {
+  const app = await electedApp(mesh);
+  const [primary] = app.hosts();
+  const id = await begin(mesh, 1, { kind: 'app.restart', stack: 'team', app: 'db', cluster: 'default' });
+  await mesh.until('the primary to stop', () => app.hosts()[0] !== primary, 100_000);
+  const { probe } = mesh.prober;
+  const endMs = mesh.clock.nowMs() + electionMs;
+  mesh.prober.probe = async (...args) =>
+    mesh.clock.nowMs() < endMs ? { isHealthy: false, detail: verbatim('') } : probe(...args);
+  return mesh.finished(1, id, 3_600_000);
+}
+
+it('completes a restart although its new replicas are unhealthy while they elect a primary', () =>
+  onMesh({ hosts: 3, latencyMs: 10 }, async (mesh) => {
+    expect((await restartWithElection(mesh, 20_000)).problem).toBeUndefined();
+  }));
+
+it('fails a restart whose replicas never elect a primary', () =>
+  onMesh({ hosts: 3, latencyMs: 10 }, async (mesh) => {
+    expect((await restartWithElection(mesh, Infinity)).state).toBe('failed');
   }));

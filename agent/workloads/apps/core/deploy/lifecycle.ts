@@ -80,6 +80,13 @@ function failedLater(c: PlacedContainer, isAwaited: boolean, version: Version | 
   return isAwaited && c.isLeftUnhealthy ? [c] : [];
 }
 
+/**
+ * Checks whether a rollout may have stopped the leader of an app's replicas. The others can be unhealthy until they have elected a new
+ * one, which says nothing about their version. The rollout waits for them, up to its progress deadline.
+ */
+const mayBeElecting = ({ rollout }: Deployment, version: Version | undefined): boolean =>
+  rollout !== undefined && rollout.proven < rollout.open && (version?.spec.roles ?? []).some(({ shared }) => !shared);
+
 /** Returns the containers to remove as failed: those that their hosts have discarded, and those for which an operation would wait in vain. */
 export function failedContainers({ app, deployment, version, operation, containers }: Observed): PlacedContainer[] {
   const { healthyDeadlineMs = HEALTHY_DEADLINE_MS } = healthyDeadlineOf(app, deployment, deployment.version);
@@ -89,6 +96,7 @@ export function failedContainers({ app, deployment, version, operation, containe
     if (c.phase === 'failed' || (isAwaited && hasGivenUp(c))) return c;
     if (c.phase !== 'running') return [];
     if (isFirstDeploy(deployment)) return failedAtFirstStart(c, isAwaited, version, healthyDeadlineMs);
+    if (c.isLeftUnhealthy && mayBeElecting(deployment, version)) return [];
     return failedLater(c, isAwaited, version, healthyDeadlineMs);
   });
 }
