@@ -2,6 +2,6 @@
 # Otherwise apt would try to download the version of this machine's Node.js, which may not be Debian's.
 echo 'Dir::State::status "/dev/null";' >../apt.conf
 APT_CONFIG=${PWD%/*}/apt.conf debian_add nodejs npm yarnpkg
-ln -s /usr/bin/yarnpkg usr/local/bin/yarn
+install "$RECIPE/npm" usr/local/bin
 official_user node 1000 home/node home/node
 CONFIG='{"Cmd": ["node"], "Env": ["npm_config_offline=true"]}'
