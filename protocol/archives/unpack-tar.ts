@@ -95,7 +95,7 @@ function describe(stored: Header): { header: TarHeader; isSparse: boolean; store
   return { header, isSparse, storedBytes };
 }
 
-const isCount = (value: number): boolean => Number.isSafeInteger(value) && value >= 0;
+const isCount = (value: number): boolean => Number.isSafeInteger(value) && (value > 0 || Object.is(value, 0));
 
 /** Counts what an archive has used, and throws at the first limit that it exceeds. */
 class Usage {

@@ -79,6 +79,7 @@ export const tarBombs: Readonly<Record<string, TarBomb>> = {
     refusal: 'damaged',
   },
   'a negative size': { chunks: () => [pax({ size: '-512' }), rawEntry()], refusal: 'damaged' },
+  'a size of minus zero': { chunks: () => [pax({ size: '-0' }), rawEntry()], refusal: 'damaged' },
   'a size beyond all numbers': { chunks: () => [pax({ size: '9'.repeat(400) }), rawEntry()], refusal: 'damaged' },
 };
 
