@@ -71,7 +71,9 @@ describe('a drain', () => {
     await waitFor('it to be back at its volume', async () =>
       (await containersOf(one, 'team/db')).some(({ ready, hostName }) => ready && hostName === home),
     );
-    await one.api('DELETE', '/v1/stacks/team/apps/db');
+    // The volume must go too, because a later test removes a host, which may be this one.
+    for (const [kind, name] of Object.entries({ app: 'team/db', volume: 'team/data' }))
+      expect(await runInCluster(cluster, 'h1', ['shoal', kind, 'rm', name, '--yes'])).toMatchObject({ exitCode: 0 });
   });
 
   it('continues when the agent of the drained host is killed', async () => {
@@ -117,8 +119,8 @@ describe('a drain before a host leaves', () => {
     await one.exec('docker', 'push', '127.0.0.1:5000/team/kept:1');
     const operation = await drain(two, 'h4');
     expect(await ended(two, operation)).toMatchObject({ state: 'succeeded' });
-    const { exitCode } = await runInCluster(cluster, 'h1', ['shoal', 'host', 'rm', 'h4', '--yes']);
-    expect(exitCode).toBe(0);
+    const { exitCode, err } = await runInCluster(cluster, 'h1', ['shoal', 'host', 'rm', 'h4', '--yes']);
+    expect(exitCode, err).toBe(0);
     await waitFor('three hosts', async () => (await itemsOf<Host>(two, '/v1/hosts')).length === 3);
     expect(await fetchOperation(two, operation)).toMatchObject({ hostName: 'h4' });
     await cluster.script('off', 'h4');
