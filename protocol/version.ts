@@ -1,9 +1,6 @@
 import type { MeshId } from './ids.ts';
 
-/**
- * The format of a data directory, a backup and a join token. Shoal refuses any other. Releases up to 0.3.0 wrote format 1,
- * or no number. `scripts/install.d/version.sh` has a copy.
- */
+/** The format of a data directory, a backup and a join token. Shoal refuses any other. `scripts/install.d/version.sh` has a copy. */
 export const DATA_FORMAT = 2;
 
 /** The version of the protocol between agents. */

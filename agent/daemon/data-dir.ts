@@ -4,6 +4,7 @@ import type { MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { DATA_FORMAT } from '../../protocol/version.ts';
 import { newApiToken } from '../foundation/access/api-token.ts';
+import { tryJson } from '../foundation/lib/core/try-json.ts';
 import { readIfPresent, writePrivateFile } from '../foundation/lib/local-files.ts';
 
 /** The paths of the files and folders in an agent's data directory. */
@@ -49,32 +50,22 @@ export async function readMeshFile(dataDir: string): Promise<MeshFile> {
   const path = dataFiles.mesh(dataDir);
   const bytes = await readIfPresent(path);
   if (bytes === undefined) throw new ShoalError('not-found', msg('daemon.not-initialised', { dataDir }));
-  const file = parseMeshFile(bytes.toString());
-  if (file === undefined) throw new ShoalError('invalid-request', msg('daemon.mesh-file-corrupt', { path }));
-  if (file.format === DATA_FORMAT) return file;
-  const code = file.format < DATA_FORMAT ? 'daemon.older-format' : 'daemon.newer-format';
-  throw new ShoalError('unsupported-format', msg(code, { dataDir }));
+  const damaged = () => new ShoalError('invalid-request', msg('daemon.mesh-file-corrupt', { path }));
+  const fields = tryJson(bytes.toString());
+  if (typeof fields !== 'object' || fields === null) throw damaged();
+  const { format, mesh, name, labelMeshId, isRejoining, isWorker }: Record<string, unknown> = { ...fields };
+  // The format comes first, because another one may have other fields.
+  if (format !== DATA_FORMAT) throw new ShoalError('unsupported-format', msg('daemon.unknown-format', { dataDir }));
+  if (typeof mesh !== 'string' || typeof name !== 'string') throw damaged();
+  return {
+    meshId: mesh as MeshId,
+    name,
+    ...(typeof labelMeshId === 'string' && { labelMeshId: labelMeshId as MeshId }),
+    ...(isWorker === true && { isWorker }),
+    ...(isRejoining === true && { isRejoining }),
+  };
 }
 
-function parseMeshFile(text: string): (MeshFile & { readonly format: number }) | undefined {
-  try {
-    const fields: Record<string, unknown> = JSON.parse(text);
-    const { format = 1, mesh = fields.meshId, name, labelMeshId, isRejoining, isWorker } = fields;
-    if (typeof format !== 'number' || typeof mesh !== 'string' || typeof name !== 'string') return undefined;
-    return {
-      format,
-      meshId: mesh as MeshId,
-      name,
-      ...(typeof labelMeshId === 'string' && { labelMeshId: labelMeshId as MeshId }),
-      ...(isWorker === true && { isWorker }),
-      ...(isRejoining === true && { isRejoining }),
-    };
-  } catch {
-    return undefined;
-  }
-}
-
-/** Agents up to 0.3.0 ignore the format. They stop at this file all the same, because it lacks their key `meshId`. */
 export const writeMeshFile = (dataDir: string, { meshId, ...rest }: MeshFile): Promise<void> =>
   writePrivateFile(dataFiles.mesh(dataDir), `${JSON.stringify({ format: DATA_FORMAT, mesh: meshId, ...rest })}\n`);
 

@@ -2,9 +2,8 @@
 export const backups = {
   'backups.wrong-passphrase': 'The passphrase is wrong. Nothing was changed.',
   'backups.damaged': 'The file is truncated, damaged or not a Shoal backup. Nothing was changed. Try another copy.',
-  'backups.older-format':
-    'Shoal 0.3.0 or earlier wrote this backup, and this version cannot read it. Nothing was changed. Restore it with the version that wrote it.',
-  'backups.newer-format': 'A newer version of Shoal wrote this backup. Install that version to restore it.',
+  'backups.unknown-format':
+    'This backup has a data format that this version of Shoal does not know. Nothing was changed. Restore it with the version that wrote it.',
   'backups.too-large':
     'The definition in this backup is larger than {max}. Move its volumes one by one with "shoal volume export".',
   'backups.is-of-mesh':

@@ -6,7 +6,7 @@ export const common = {
   'common.labelled': '{label}: {text}',
   'common.unexpected-error': 'The agent hit an unexpected error. See its log for details.',
   'common.join-token-format':
-    'This host cannot join, because the token is from a mesh with another data format, such as that of Shoal 0.3.0 or earlier. Install the release that the mesh runs, or create a new mesh with this one.',
+    'This host cannot join, because the token has a data format that this version of Shoal does not know. Nothing was changed. Install the version that the mesh runs.',
   'common.join-token-prefix': 'The join token must start with "{prefix}".',
   'common.join-token-characters': 'The join token contains invalid characters. Copy it again as a single line.',
   'common.join-token-incomplete': 'The join token is incomplete. Copy the whole token again.',

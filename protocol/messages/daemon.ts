@@ -4,10 +4,8 @@ export const daemon = {
     '{dataDir} already belongs to a mesh. Use another --data-dir, or run "shoal agent run".',
   'daemon.not-initialised':
     '{dataDir} does not belong to a mesh. Run "shoal agent init" to create a mesh, or "shoal agent join" to join one.',
-  'daemon.older-format':
-    '{dataDir} has data of Shoal 0.3.0 or earlier, which this version cannot read. Nothing was changed. Keep running the old version, or remove it with its containers and data ("install.sh uninstall --purge") and create a new mesh.',
-  'daemon.newer-format':
-    'A newer version of Shoal wrote the data in {dataDir}. Nothing was changed. Install that version.',
+  'daemon.unknown-format':
+    '{dataDir} has a data format that this version of Shoal does not know. Nothing was changed. Install the version that wrote it.',
   'daemon.mesh-file-corrupt': '{path} is damaged. Restore it from a backup, or join the mesh again.',
   'daemon.data-lost':
     "This host's key or database is missing from {dataDir}. Evict the host, delete the directory and join again.",

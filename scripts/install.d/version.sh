@@ -11,10 +11,8 @@ check_data_format() {
   # The agent reports a damaged file.
   grep -qs '"name":' "$STATE/mesh.json" || return 0
   format=$(sed -n 's/.*"format": *\([0-9][0-9]*\).*/\1/p' "$STATE/mesh.json")
-  [ "${format:-1}" -ge "$DATA_FORMAT" ] ||
-    die 'this host has data of Shoal 0.3.0 or earlier, which this version cannot read or upgrade. Nothing was changed' \
-      "keep the old version, or remove it with its containers and data (sh $0 uninstall --purge) and create a new mesh"
-  [ "$format" -le "$DATA_FORMAT" ] || die 'a newer version of Shoal wrote the data on this host. Nothing was changed' 'install that version'
+  [ "$format" = "$DATA_FORMAT" ] ||
+    die "$STATE has a data format that this version of Shoal does not know. Nothing was changed" 'install the version that wrote it'
 }
 
 # Prints a hash of all sources. It shows whether a checkout has been built already.

@@ -31,9 +31,7 @@ export const damaged = (): ShoalError => new ShoalError('invalid-request', msg('
 
 /** Refuses an archive or a manifest that has another data format. @throws ShoalError unsupported-format */
 export function checkFormat(version: number): void {
-  if (version === DATA_FORMAT) return;
-  const code = version < DATA_FORMAT ? 'backups.older-format' : 'backups.newer-format';
-  throw new ShoalError('unsupported-format', msg(code));
+  if (version !== DATA_FORMAT) throw new ShoalError('unsupported-format', msg('backups.unknown-format'));
 }
 
 /** Puts a 32-bit big-endian length before some bytes. */

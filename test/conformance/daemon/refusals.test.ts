@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runAgentCommand } from '../../../agent/cli/commands/foundation/agent.ts';
+import { shoal } from '../../../protocol/generated/wire.js';
 import { fakeIo } from '../../unit/cli/io-fake.ts';
 
 let directory: string;
@@ -64,18 +65,37 @@ describe('shoal agent fails', () => {
   });
 
   it.each([
-    [{ meshId: 'abc', name: 'h1' }, /0\.3\.0 or earlier.*uninstall --purge/],
-    [{ format: 99, mesh: 'abc', name: 'h1' }, /newer version/],
-  ])('and changes nothing if mesh.json is %j', async (file, message) => {
+    { format: 1, mesh: 'abc', name: 'h1' },
+    { format: 99, mesh: 'abc', name: 'h1' },
+    { format: 99, mesh: { id: 'abc' } },
+    { mesh: 'abc', name: 'h1' },
+  ])('and changes nothing if mesh.json has an unknown format: %j', async (file) => {
     const [path, tokenFile] = [join(directory, 'mesh.json'), join(directory, 'token')];
     await writeFile(path, JSON.stringify(file));
     await writeFile(tokenFile, 'unused');
     for (const args of [['run'], ['init'], ['join', '--token-file', tokenFile], ['rejoin', '--token-file', tokenFile]])
-      expect(await agent(...args)).toEqual({ exit: 9, error: expect.stringMatching(message) });
+      expect(await agent(...args)).toEqual({ exit: 9, error: expect.stringContaining('has a data format that') });
     expect([await readdir(directory), await readFile(path, 'utf8')]).toEqual([
       ['mesh.json', 'token'],
       JSON.stringify(file),
     ]);
+  });
+
+  it('and changes nothing if the join token has an unknown format', async () => {
+    const tokenFile = join(directory, 'token');
+    const token = shoal.join.JoinToken.encode({
+      meshId: 'abc',
+      tokenId: `tk_${'0'.repeat(26)}`,
+      secret: new Uint8Array(32),
+      addresses: [`/ip4/127.0.0.1/tcp/${(other.address() as AddressInfo).port}/p2p/${'1'.repeat(20)}`],
+      expiresAtMs: 1,
+      networkRange: '10.0.0.0/8',
+      dataFormat: 99,
+    }).finish();
+    await writeFile(tokenFile, `shoal1.${Buffer.from(token).toString('base64url')}`);
+    const result = await agent('join', '--token-file', tokenFile);
+    expect(result).toEqual({ exit: 9, error: expect.stringContaining('has a data format that') });
+    expect(await readdir(directory)).toEqual(['token']);
   });
 
   it('to run if the data directory does not belong to a mesh', async () => {

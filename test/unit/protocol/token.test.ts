@@ -19,9 +19,9 @@ describe('a join token', () => {
     expect(parseJoinToken(` ${text}\n`)).toEqual(token);
   });
 
-  it('of 0.3.0, which names no data format, is refused', () => {
-    const bytes = shoal.join.JoinToken.encode({ ...token, addresses: [...token.addresses] }).finish();
-    expect(() => parseJoinToken(`shoal1.${Buffer.from(bytes).toString('base64url')}`)).toThrow('0.3.0 or earlier');
+  it.each([0, 1, 99])('of the unknown data format %d is refused', (dataFormat) => {
+    const bytes = shoal.join.JoinToken.encode({ ...token, addresses: [...token.addresses], dataFormat }).finish();
+    expect(() => parseJoinToken(`shoal1.${Buffer.from(bytes).toString('base64url')}`)).toThrow('has a data format that');
   });
 
   it.each([

@@ -3,8 +3,7 @@ import type { backups as english } from '../../../../protocol/messages/backups.t
 export const backups: Record<keyof typeof english, string> = {
   'backups.wrong-passphrase': '口令错误。未做任何更改。',
   'backups.damaged': '文件不完整、已损坏或不是 Shoal 备份。未做任何更改。请尝试其他副本。',
-  'backups.older-format': '此备份由 Shoal 0.3.0 或更早版本创建，此版本无法读取。未做任何更改。请使用创建它的版本恢复。',
-  'backups.newer-format': '此备份由更新版本的 Shoal 创建。请安装该版本后再恢复。',
+  'backups.unknown-format': '此版本的 Shoal 无法识别此备份的数据格式。未做任何更改。请使用创建它的版本恢复。',
   'backups.too-large': '此备份中的定义超过 {max}。请用 "shoal volume export" 逐个迁移其卷。',
   'backups.is-of-mesh':
     '此文件包含整个网格。请在全新主机上用 "shoal agent restore FILE" 恢复，或用 "shoal backup download --stack" 下载单个堆栈。',

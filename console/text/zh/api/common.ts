@@ -7,7 +7,7 @@ export const common: Record<keyof typeof english, string> = {
   'common.labelled': '{label}：{text}',
   'common.unexpected-error': '代理遇到意外错误，详情见其日志。',
   'common.join-token-format':
-    '此主机无法加入，因为该令牌来自使用其他数据格式的网格，例如 Shoal 0.3.0 或更早版本。请安装该网格运行的版本，或用此版本创建新网格。',
+    '此主机无法加入，因为此版本的 Shoal 无法识别该令牌的数据格式。未做任何更改。请安装该网格运行的版本。',
   'common.join-token-prefix': '加入令牌必须以“{prefix}”开头。',
   'common.join-token-characters': '加入令牌包含无效字符。请将其作为一行重新复制。',
   'common.join-token-incomplete': '加入令牌不完整。请重新复制整个令牌。',

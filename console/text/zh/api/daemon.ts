@@ -4,9 +4,7 @@ export const daemon: Record<keyof typeof english, string> = {
   'daemon.already-initialised': '{dataDir} 已属于一个网格。请改用其他 --data-dir，或运行 "shoal agent run"。',
   'daemon.not-initialised':
     '{dataDir} 不属于任何网格。请运行 "shoal agent init" 创建网格，或运行 "shoal agent join" 加入网格。',
-  'daemon.older-format':
-    '{dataDir} 中是 Shoal 0.3.0 或更早版本的数据，此版本无法读取。未做任何更改。请继续运行旧版本，或将其连同容器和数据一起移除（"install.sh uninstall --purge"），然后创建新网格。',
-  'daemon.newer-format': '{dataDir} 中的数据由更新版本的 Shoal 写入。未做任何更改。请安装该版本。',
+  'daemon.unknown-format': '此版本的 Shoal 无法识别 {dataDir} 的数据格式。未做任何更改。请安装写入这些数据的版本。',
   'daemon.mesh-file-corrupt': '{path} 已损坏。请从备份恢复，或重新加入网格。',
   'daemon.data-lost': '{dataDir} 中缺少此主机的密钥或数据库。请驱逐该主机、删除该目录，然后重新加入。',
   'daemon.socket-listen-failed': '无法创建 API 套接字：{reason}。数据目录必须可写，且路径不超过 98 字节。',

@@ -28,31 +28,36 @@ function install(root: string, ...args: string[]) {
   return spawnSync('/bin/sh', ['-c', script, join(CHECKOUT, 'install.sh'), ...args], { cwd: root, encoding: 'utf8' });
 }
 
-it.for(['install', 'upgrade', '--join', '--rejoin', '--restore=backup.age'])(
-  'install.sh %s refuses the data of 0.3.0 before it does anything else',
-  (argument) => {
+const UNKNOWN_FORMATS = ['"format":1,', '"format":99,', ''];
+
+it.for(
+  ['install', 'upgrade', '--join', '--rejoin', '--restore=backup.age'].flatMap((argument) =>
+    UNKNOWN_FORMATS.map((format) => [argument, `{${format}"mesh":"abc","name":"h1"}`] as const),
+  ),
+)(
+  'install.sh %s refuses the unknown format of %s before it does anything else',
+  ([argument, meshFile]) => {
     const root = temporaryRoot();
-    writeFileSync(join(root, 'var/lib/shoal/mesh.json'), '{"meshId":"abc","name":"h1"}\n');
+    writeFileSync(join(root, 'var/lib/shoal/mesh.json'), meshFile);
     const before = readdirSync(root, { recursive: true });
     expect(install(root, argument)).toMatchObject({
       status: 1,
       stdout: '',
-      stderr: expect.stringMatching(/^error: .*0\.3\.0 or earlier.*\nnext: .*uninstall --purge/),
+      stderr: expect.stringMatching(/^error: .*has a data format that.*\nnext: install the version that wrote it/),
     });
     expect(readdirSync(root, { recursive: true })).toEqual(before);
+    expect(readFileSync(join(root, 'var/lib/shoal/mesh.json'), 'utf8')).toBe(meshFile);
   },
 );
 
-it("install.sh accepts a fresh host and this agent's data, but not a newer format", async () => {
+it("install.sh accepts a fresh host and this agent's data", async () => {
   const root = temporaryRoot();
   expect(install(root).stdout).toBe('accepted\n');
   await writeMeshFile(join(root, 'var/lib/shoal'), { meshId: 'abc' as MeshId, name: 'h1' });
   expect(install(root).stdout).toBe('accepted\n');
-  writeFileSync(join(root, 'var/lib/shoal/mesh.json'), '{"format":99,"mesh":"abc","name":"h1"}\n');
-  expect(install(root).stderr).toContain('newer version');
 });
 
-it('install.sh --join refuses an old or incomplete token before it installs anything', () => {
+it('install.sh --join refuses a token that is incomplete or of an unknown format before it installs anything', () => {
   const root = temporaryRoot();
   const script = source('install.sh')
     .replaceAll(/ (PREFIX|ETC|STATE)=/g, ' $1=.')
@@ -73,12 +78,12 @@ it('install.sh --join refuses an old or incomplete token before it installs anyt
       expiresAtMs: 1,
       networkRange: '10.0.0.0/8',
     };
-    const old = `shoal1.${Buffer.from(shoal.join.JoinToken.encode(fields).finish()).toString('base64url')}`;
+    const unknown = shoal.join.JoinToken.encode({ ...fields, dataFormat: 99 }).finish();
     for (const token of [encodeJoinToken(fields), encodeJoinToken(fields, 'worker')]) {
       expect(outputFor(token)).toBe('accepted\n');
       expect(outputFor(token.slice(0, -4))).toContain('the token is incomplete');
     }
-    expect(outputFor(old)).toContain('another data format');
+    expect(outputFor(`shoal1.${Buffer.from(unknown).toString('base64url')}`)).toContain('another data format');
   }
 });
 

@@ -260,7 +260,7 @@ describe('the restore of a mesh', () => {
       // Of two manifests of one backup, the later one counts.
       const older = { path: paths.manifest, chunks: ReadableStream.from([Buffer.from('{"version":1}')]) };
       await old.settle(old.host(1).services.places.get('main').put(older, { backupId: first, signal }));
-      await expect(read(first)).rejects.toThrow('0.3.0 or earlier');
+      await expect(read(first)).rejects.toThrow('has a data format that');
     }),
   );
 

@@ -297,14 +297,14 @@ it('lists the backups of a repository again, except deleted ones, and keeps thos
     expect(site.list()).toMatchObject([{ id: ofStack, places: ['mesh', 'main'] }]);
   }));
 
-it('refuses a new target with backups of 0.3.0, and leaves it unchanged', () =>
+it('refuses a new target with backups of an unknown format, and leaves it unchanged', () =>
   withTarget(async (site) => {
     await site.run();
     // Of two manifests of one backup, the later one counts.
     await addManifest(site, (json) => JSON.stringify({ ...JSON.parse(json), version: 1 }));
     const before = [...site.stored.snapshots.keys()];
     const opened = site.first.platform.targets.open({ ...repository, isPassphraseStored: true }, true, context.signal);
-    await expect(site.mesh.settle(opened)).rejects.toThrow('0.3.0 or earlier');
+    await expect(site.mesh.settle(opened)).rejects.toThrow('has a data format that');
     expect([...site.stored.snapshots.keys()]).toEqual(before);
   }));
 

@@ -64,7 +64,7 @@ it("a joining host learns the network's range from the token, and receives its r
   });
 });
 
-it('a host of 0.3.0 is told why it cannot join, and does not use up the token', async () => {
+it('a host with an unsupported protocol version is told why it cannot join, and does not use up the token', async () => {
   expect(protocolString('mesh' as MeshId, 'join')).toBe('/shoal/mesh/join/1');
   await onMesh({ hosts: 1 }, async (mesh) => {
     const { body } = await mesh.run(1, { kind: 'token.create', expiresInMs: 3_600_000, maxUses: 1 });

@@ -100,8 +100,8 @@ it('restores unknown kinds, but no members, join tokens, sessions or running wor
 
 it.each([
   ['a wrong passphrase', () => encrypt(archive, 'another one'), 'passphrase is wrong'],
-  ['a backup of 0.3.0', () => encrypt(catalogArchive(1)), '0.3.0 or earlier'],
-  ['a backup of a newer version', () => encrypt(catalogArchive(DATA_FORMAT + 1)), 'newer version'],
+  ['a backup of a lower format', () => encrypt(catalogArchive(1)), 'has a data format that'],
+  ['a backup of a higher format', () => encrypt(catalogArchive(DATA_FORMAT + 1)), 'has a data format that'],
   ['a truncated file', async () => (await encrypt(archive)).subarray(0, -1), 'truncated'],
   ['a truncated archive', () => encrypt(archive.subarray(0, -1)), 'truncated'],
   ['a modified file', async () => (await encrypt(archive)).fill(0, 80_000, 80_032), 'damaged'],
