@@ -8,8 +8,6 @@ export const VERB_ALIASES: Readonly<Record<string, readonly string[]>> = {
   show: ['inspect'],
   create: ['add'],
   add: ['create'],
-  update: ['set'],
-  revoke: ['rm'],
 };
 
 /** The top-level commands that users also look for under `shoal app` and `shoal stack`. */

@@ -1194,7 +1194,7 @@ export interface RouteTypes {
     response: Schemas['AdoptionPlan'];
   };
   planDeployment: {
-    request: { params: { stack: string | number; app: string | number }; query?: { keepImageOf?: string; withStack?: boolean }; body?: Schemas['DeployRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: { keepImageOf?: string }; body?: Schemas['DeployRequest'] };
     response: Schemas['DeploymentPlan'];
   };
   planGitStack: {

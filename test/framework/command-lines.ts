@@ -58,13 +58,15 @@ export function lostCommands(recorded: string): string[] {
       const given = (pattern: RegExp) => words.filter((word) => pattern.test(word));
       const path = given(/^[a-z]/);
       const command = commandAt(path, program);
-      if (command === undefined || !runnable.has(command)) return path.join(' ');
+      const name = `\`shoal ${path.join(' ')}\``;
+      if (command === undefined || !runnable.has(command)) return `${name} is gone`;
       const operands = command.registeredArguments;
       const isArityKept =
         operands.filter(({ required }) => required).length <= given(/^</).length &&
         operands.length >= given(/^[<[]/).length;
       const lostFlags = given(/^-/).filter((flag) => !flagsOf(command).includes(flag));
-      return [...lostFlags, ...(isArityKept ? [] : ['arguments'])].map((what) => `${path.join(' ')}: ${what}`);
+      const lost = lostFlags.map((flag) => `${name} has lost \`${flag.replace('=', '')}\``);
+      return isArityKept ? lost : [...lost, `${name} takes other arguments`];
     });
 }
 

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
-import { expandAliases } from '../../../agent/cli/aliases.ts';
+import { expandAliases, VERB_ALIASES } from '../../../agent/cli/aliases.ts';
 import { TASKS, visibleCommands } from '../../../agent/cli/help.ts';
 import { buildProgram } from '../../../agent/cli/program.ts';
+import { commandPaths } from '../../framework/command-lines.ts';
 import { fakeIo, shoal } from './io-fake.ts';
 
 const program = await buildProgram(fakeIo(), () => {});
@@ -11,6 +12,11 @@ test('help lists every top-level command, in at most 51 lines', () => {
   const lines = Object.values(TASKS).flatMap(Object.keys);
   expect(lines.flatMap((line) => line.split(', ')).sort()).toEqual(names.toSorted());
   expect(lines.length).toBeLessThanOrEqual(51);
+});
+
+test('every verb that has an alias is the name of a command', () => {
+  const verbs = new Set(commandPaths().map((path) => path.split(' ').at(-1)));
+  expect(Object.keys(VERB_ALIASES).filter((verb) => !verbs.has(verb))).toEqual([]);
 });
 
 test.each([

@@ -1,7 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
+import { withoutUpgradeStep } from '../../framework/upgrade-steps.ts';
 
 // See docs/reference/compatibility.md.
 
@@ -42,57 +43,84 @@ function partsOf({ parameters = [], requestBody, responses = {} }: Operation): R
   return { request: objectOf({ ...inputs, body: schemaOf(requestBody) }, required), response: objectOf(outputs, []) };
 }
 
+/** A field of an operation, such as `POST /v1/stacks`, or of a named schema. */
+interface Place {
+  readonly owner: string;
+  readonly direction: Direction;
+  readonly path: readonly string[];
+}
+
+const fieldOf = (place: Place, name: string): Place => ({ ...place, path: [...place.path, name] });
+
+function describeChange({ owner, direction, path }: Place, change: string): string {
+  const field = path.length === 0 ? '' : `, field \`${path.at(-1)}\``;
+  return `\`${owner}\`${field} (${[direction, ...path].join(' > ')}) ${change}`;
+}
+
 /** Lists what a client of the released API would miss in the current one. */
 function breakingChanges(released: Api, current: Api): string[] {
-  const resolve = (api: Api, schema: Schema) => api.components?.schemas[schema.$ref?.split('/').at(-1) ?? ''] ?? schema;
+  const nameOf = (schema: Schema) => schema.$ref?.split('/').at(-1);
+  const resolve = (api: Api, schema: Schema) => api.components?.schemas[nameOf(schema) ?? ''] ?? schema;
   const compared = new Set<string>();
 
-  function compare(from: Schema, to: Schema, direction: Direction, path: string): string[] {
+  function compare(from: Schema, to: Schema, usedAt: Place): string[] {
     // Named schemas can contain themselves.
-    const pair = `${direction} ${from.$ref} ${to.$ref}`;
-    if (from.$ref !== undefined && compared.has(pair)) return [];
+    const name = nameOf(from);
+    const pair = `${usedAt.direction} ${from.$ref} ${to.$ref}`;
+    if (name !== undefined && compared.has(pair)) return [];
     compared.add(pair);
+    const place = name === undefined ? usedAt : { ...usedAt, owner: name, path: [] };
     const old = resolve(released, from);
     const now = resolve(current, to);
-    if (old.anyOf !== undefined) return old.anyOf.flatMap((each) => compare(each, now, direction, path));
+    if (old.anyOf !== undefined) return old.anyOf.flatMap((each) => compare(each, now, place));
     if (now.anyOf !== undefined)
-      return now.anyOf.some((each) => compare(old, each, direction, path).length === 0)
+      return now.anyOf.some((each) => compare(old, each, place).length === 0)
         ? []
-        : [`${path} has lost a variant`];
-    if (old.type !== now.type) return [`${path} has another type`];
-    if (now.enum && !old.enum?.every((value) => now.enum?.includes(value))) return [`${path} has lost a value`];
-    if (old.items !== undefined) return compare(old.items, now.items ?? {}, direction, `${path}[]`);
-    return compareFields(old, now, direction, path);
+        : [describeChange(place, 'has lost a variant')];
+    if (old.type !== now.type) return [describeChange(place, 'has another type')];
+    if (now.enum && !old.enum?.every((value) => now.enum?.includes(value)))
+      return [describeChange(place, 'has lost a value')];
+    if (old.items !== undefined) return compare(old.items, now.items ?? {}, place);
+    return compareFields(old, now, place);
   }
 
-  function compareFields(old: Schema, now: Schema, direction: Direction, path: string): string[] {
-    const [more, fewer] = direction === 'request' ? [old, now] : [now, old];
+  function compareFields(old: Schema, now: Schema, place: Place): string[] {
+    const isRequest = place.direction === 'request';
+    const [more, fewer] = isRequest ? [old, now] : [now, old];
     const changed = (fewer.required ?? []).filter((name) => !more.required?.includes(name));
     return [
-      ...changed.map((name) => `${path}.${name} has become ${direction === 'request' ? 'required' : 'optional'}`),
+      ...changed.map((name) =>
+        describeChange(fieldOf(place, name), `has become ${isRequest ? 'required' : 'optional'}`),
+      ),
       ...Object.entries(old.properties ?? {}).flatMap(([name, field]) => {
         const next = now.properties?.[name];
-        return next === undefined ? `${path}.${name} is gone` : compare(field, next, direction, `${path}.${name}`);
+        const inner = fieldOf(place, name);
+        return next === undefined ? describeChange(inner, 'is gone') : compare(field, next, inner);
       }),
     ];
   }
 
   return Object.entries(released.paths).flatMap(([path, methods]) =>
     Object.entries(methods).flatMap(([method, operation]) => {
+      const owner = `${method.toUpperCase()} ${path}`;
       const next = current.paths[path]?.[method];
-      if (next === undefined) return `${method} ${path} is gone`;
+      if (next === undefined) return `\`${owner}\` is gone`;
       return (['request', 'response'] as const).flatMap((direction) =>
-        compare(partsOf(operation)[direction], partsOf(next)[direction], direction, `${method} ${path} ${direction}`),
+        compare(partsOf(operation)[direction], partsOf(next)[direction], { owner, direction, path: [] }),
       );
     }),
   );
 }
 
-it.each(globSync('test/released-data/*/openapi.json.gz', { cwd: ROOT }))('keeps all that %s has', (file) => {
-  const released: Api = JSON.parse(gunzipSync(readFileSync(join(ROOT, file))).toString());
-  expect(Object.keys(released.paths).length).toBeGreaterThan(100);
-  expect(breakingChanges(released, JSON.parse(readFileSync(join(ROOT, 'protocol/openapi.json'), 'utf8')))).toEqual([]);
-});
+it.each(globSync('test/released-data/*/openapi.json.gz', { cwd: ROOT }))(
+  'keeps all that %s has, or the changelog gives the upgrade step',
+  (file) => {
+    const released: Api = JSON.parse(gunzipSync(readFileSync(join(ROOT, file))).toString());
+    const current: Api = JSON.parse(readFileSync(join(ROOT, 'protocol/openapi.json'), 'utf8'));
+    expect(Object.keys(released.paths).length).toBeGreaterThan(100);
+    expect(withoutUpgradeStep(breakingChanges(released, current), basename(dirname(file)))).toEqual([]);
+  },
+);
 
 const text = { type: 'string' };
 const colour = {
@@ -108,7 +136,12 @@ it.each<[string, Direction, Schema, string[]]>([
   ['a new required field', 'request', objectOf({ name: text, colour, size: text }, ['name', 'size']), ['required']],
   ['a new field', 'response', objectOf({ name: text, colour, size: text }, ['name', 'size']), []],
   ['a field that has become optional', 'response', objectOf({ name: text, colour }, []), ['optional']],
-  ['a removed field', 'response', objectOf({ name: text }, ['name']), ['colour is gone']],
+  [
+    'a removed field',
+    'response',
+    objectOf({ name: text }, ['name']),
+    ['`colour` (response > 200 > application/json > colour) is gone'],
+  ],
   ['another type', 'request', objectOf({ name: { type: 'number' }, colour }, ['name']), ['another type']],
   ['a removed value', 'request', objectOf({ name: text, colour: { ...text, enum: ['red'] } }, ['name']), ['a value']],
 ])('judges %s in a %s', (_change, direction, after, expected) => {
@@ -119,4 +152,15 @@ it.each<[string, Direction, Schema, string[]]>([
     };
   };
   expect(breakingChanges(apiOf(before), apiOf(after))).toEqual(expected.map((end) => expect.stringContaining(end)));
+});
+
+it('names a change of a shared schema once, by the name of that schema', () => {
+  const get = { responses: { 200: { content: { 'application/json': { schema: { $ref: '#/schemas/Paint' } } } } } };
+  const apiOf = (schema: Schema): Api => ({
+    paths: { '/v1/paint': { get }, '/v1/primer': { get } },
+    components: { schemas: { Paint: schema } },
+  });
+  expect(breakingChanges(apiOf(before), apiOf(objectOf({ name: text }, ['name'])))).toEqual([
+    '`Paint`, field `colour` (response > colour) is gone',
+  ]);
 });

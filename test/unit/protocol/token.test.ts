@@ -21,7 +21,9 @@ describe('a join token', () => {
 
   it.each([0, 1, 99])('of the unknown data format %d is refused', (dataFormat) => {
     const bytes = shoal.join.JoinToken.encode({ ...token, addresses: [...token.addresses], dataFormat }).finish();
-    expect(() => parseJoinToken(`shoal1.${Buffer.from(bytes).toString('base64url')}`)).toThrow('has a data format that');
+    expect(() => parseJoinToken(`shoal1.${Buffer.from(bytes).toString('base64url')}`)).toThrow(
+      'has a data format that',
+    );
   });
 
   it.each([

@@ -10,7 +10,6 @@ import { DeploymentPlan } from '../../../../protocol/schemas/workloads/plan.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
-import { flag } from '../../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
@@ -58,10 +57,7 @@ export const deploymentRoutes = defineRoutes<AppsPlatform>('deployments', (api, 
       'A dry run of `deploy`, with the same body and the same errors. Returns the host for each missing replica, the reasons ' +
       'given by hosts that refuse, and the batches of the rollout. Changes and reserves nothing.',
     params,
-    query: {
-      ...keepImageQuery,
-      withStack: flag('Deprecated and ignored: a deploy creates its stack.'),
-    },
+    query: keepImageQuery,
     body: DeployRequest,
     example: { spec: { image: 'nginx:alpine', memoryBytes: 256 * 1024 ** 2, env: { TZ: 'UTC' } }, replicas: 3 },
     returns: DeploymentPlan,

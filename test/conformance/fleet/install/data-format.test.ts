@@ -34,21 +34,18 @@ it.for(
   ['install', 'upgrade', '--join', '--rejoin', '--restore=backup.age'].flatMap((argument) =>
     UNKNOWN_FORMATS.map((format) => [argument, `{${format}"mesh":"abc","name":"h1"}`] as const),
   ),
-)(
-  'install.sh %s refuses the unknown format of %s before it does anything else',
-  ([argument, meshFile]) => {
-    const root = temporaryRoot();
-    writeFileSync(join(root, 'var/lib/shoal/mesh.json'), meshFile);
-    const before = readdirSync(root, { recursive: true });
-    expect(install(root, argument)).toMatchObject({
-      status: 1,
-      stdout: '',
-      stderr: expect.stringMatching(/^error: .*has a data format that.*\nnext: install the version that wrote it/),
-    });
-    expect(readdirSync(root, { recursive: true })).toEqual(before);
-    expect(readFileSync(join(root, 'var/lib/shoal/mesh.json'), 'utf8')).toBe(meshFile);
-  },
-);
+)('install.sh %s refuses the unknown format of %s before it does anything else', ([argument, meshFile]) => {
+  const root = temporaryRoot();
+  writeFileSync(join(root, 'var/lib/shoal/mesh.json'), meshFile);
+  const before = readdirSync(root, { recursive: true });
+  expect(install(root, argument)).toMatchObject({
+    status: 1,
+    stdout: '',
+    stderr: expect.stringMatching(/^error: .*has a data format that.*\nnext: install the version that wrote it/),
+  });
+  expect(readdirSync(root, { recursive: true })).toEqual(before);
+  expect(readFileSync(join(root, 'var/lib/shoal/mesh.json'), 'utf8')).toBe(meshFile);
+});
 
 it("install.sh accepts a fresh host and this agent's data", async () => {
   const root = temporaryRoot();

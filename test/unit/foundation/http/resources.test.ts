@@ -56,8 +56,6 @@ describe('a deployment plan', () => {
     expect(response.json()).toMatchObject({ cluster: 'default', replicas: 3, fits: true, auctions: [] });
     const command = { kind: 'app.deploy', stack: 'web', app: 'shop', cluster: 'default', replicas: 3, spec };
     expect(platform.plans).toMatchObject([{ command }]);
-    await ask({ method: 'POST', url: `${url}?withStack=true`, payload: { spec } });
-    expect(platform.plans).toHaveLength(2);
     expect(platform.commands).toEqual([]);
   });
 
