@@ -84,6 +84,8 @@ export const databases = {
   'databases.switched':
     'The database now runs {image} on the new data. The old data is kept as an old copy of the volume {volume}.',
   'databases.reverted': 'The database is serving its old data.',
+  'databases.ended-by-upgrade':
+    'Shoal was upgraded while this operation ran, and cannot continue it. The old data is intact, and what was loaded is in the volume {volume}. If the database is stopped, start it with `shoal deploy {database} --version {version}`. Then repeat the import or upgrade.',
   'databases.not-reverted':
     'The old data is intact, but the database may be stopped. If `shoal volume show {volume}` lists that data as an old copy, run `shoal volume switch {volume}`. Then start it with `shoal deploy {database} --version {version}`.',
   'databases.adopt-mysql':

@@ -24,7 +24,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     replication/replication replication/usage-reporter swarm/swarm`,
   'stacks/builds': `git-remote core/git-url core/rights git-stacks/repository git-stacks/deps
     git-stacks/core/push-rights source/git`,
-  'foundation/catalog': `catalog command-runner command-service draft-rows record-body record-index record-validator replicator secret-cipher
+  'foundation/catalog': `catalog command-runner command-service draft-rows migrate-catalog record-body record-index record-validator replicator secret-cipher
     steward watch-records watchers core/`,
   'traffic/certificates': 'signer certificate-source challenge-dns-zones core/names pem',
   daemon: 'main',
@@ -32,6 +32,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     'core/databases core/specs core/saved-server passwords/core/rotation ha/core/single-servers ha/core/replicas with-pinned-image byte-streams ask-server server-of container-tasks watch-databases',
   'foundation/docker': `core/engine-usage brief-pauses directory-volume engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
     dockerode/subpaths`,
+  'foundation/migrations': 'core/migrate core/step core/early-format-2/backups core/early-format-2/moved-records',
   'foundation/events': 'event-recorder',
   'traffic/dns': 'core/name-claims core/zones',
   'data/links': 'core/clients core/links',

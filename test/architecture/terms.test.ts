@@ -74,7 +74,7 @@ it('the console, the CLI and the docs use one word for a route, a healthy host a
 
 /** The modules that perform an adoption, or that treat what was adopted differently. */
 const KNOWS_ADOPTIONS =
-  /^(cli|daemon|data\/|fleet\/adoption|foundation\/access|health\/problems|stacks\/deploys|storage\/volumes|tenancy\/|traffic\/ingress)/;
+  /^(cli|daemon|data\/|fleet\/adoption|foundation\/(access|migrations)|health\/problems|stacks\/deploys|storage\/volumes|tenancy\/|traffic\/ingress)/;
 
 // An agent *recovers* its own containers, a restored mesh *matches* them, and versions are *merged*.
 it('the agent says "adopt" only for taking over what a user has run without Shoal', () => {

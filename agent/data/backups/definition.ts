@@ -19,6 +19,7 @@ import { decodeRecord, encodeRecord } from '../../foundation/mesh/core/records/c
 import { draft } from '../../foundation/mesh/core/records/draft.ts';
 import type { CatalogRecord } from '../../foundation/mesh/core/records/record.ts';
 import { storedRecords } from '../../foundation/mesh/mesh-disk.ts';
+import { migrateSaved } from '../../foundation/migrations/core/migrate.ts';
 import { manifestRecords, tagRecords } from '../../images/registry/records.ts';
 import { deployedVersions } from '../../stacks/deploys/core/stack-data.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
@@ -145,16 +146,19 @@ type Scan = (
 ) => Promise<Write[]>;
 
 /** Returns a function that streams a catalog archive, and keeps only what it is asked for. Stacks have their current names. */
-function scanner(stack: string, stackNames: StackNames, open: () => AsyncIterable<Uint8Array>): Scan {
+function scanner(
+  { stack, volumes }: BackupRecord,
+  stackNames: StackNames,
+  open: () => AsyncIterable<Uint8Array>,
+): Scan {
   let keptBytes = 0;
   return async (kinds, isWanted) => {
     await using reader = new ByteReader(open());
     const next = entryReader(reader);
-    const validators = new Map(kinds.map((kind) => [kind, Compile(kind.schema)]));
     const header = await next();
     if (header.type !== 'shoal-backup') throw damaged();
     checkFormat(header.version);
-    const writes: Write[] = [];
+    const saved: { key: string; value: object }[] = [];
     for (let entry = await next(); entry.type === 'record'; entry = await next()) {
       const decoded = decodeRecord(Buffer.from(entry.record));
       if (!decoded.ok) throw damaged();
@@ -168,12 +172,22 @@ function scanner(stack: string, stackNames: StackNames, open: () => AsyncIterabl
           'too-large',
           msg('backing-up.definition-too-large', { stack, max: formatBytes(KEPT_BYTES_MAX) }),
         );
-      const value = stackNames.valueOf(decoded.record);
-      if (!validators.get(kind)?.Check(value)) throw damaged();
-      writes.push({ key, value });
+      saved.push({ key, value: stackNames.valueOf(decoded.record) });
     }
-    return writes;
+    const changes = migrateSaved(saved, (owner, name) =>
+      volumes.some((each) => each.stack === owner && each.name === name),
+    );
+    return validated(kinds, [...new Map([...saved, ...changes].map((write) => [write.key, write])).values()]);
   };
+}
+
+/** Returns the writes that have a value. @throws ShoalError invalid-request if one does not match the schema of its kind */
+function validated(kinds: readonly AnyRecordKind[], writes: readonly Write[]): Write[] {
+  const validators = kinds.map((kind) => ({ kind, validator: Compile(kind.schema) }));
+  const stored = writes.filter(({ value }) => value !== undefined);
+  for (const { key, value } of stored)
+    if (!validators.find(({ kind }) => kind.owns(key))?.validator.Check(value)) throw damaged();
+  return stored;
 }
 
 /** Owners, clusters and settings are those of today, so nothing is read of a stack that another team has now. */
@@ -192,13 +206,14 @@ export type SavedDefinition = CatalogView & { readonly saved: CatalogView };
 /** Reads a stack, its linked databases and its images from a backup. The caller must have checked who may read it. */
 export async function readDefinition(
   { places, catalog }: { readonly places: Places; readonly catalog: Catalog },
-  { stack, definition, images, volumes }: BackupRecord,
+  backup: BackupRecord,
   signal: AbortSignal,
 ): Promise<SavedDefinition> {
+  const { stack, definition, images, volumes } = backup;
   const current = catalogViewOf(catalog);
   const limited = AbortSignal.any([signal, deadlineAfter(READ_MS)]);
   async function read(place: ReturnType<Places['get']>, ref: DataRef): Promise<Write[]> {
-    const scan = scanner(stack, catalog.stackNames, () => place.open(ref, limited));
+    const scan = scanner(backup, catalog.stackNames, () => place.open(ref, limited));
     const own = await scan([...savedKinds, networkRecords, manifestRecords, tagRecords], (path, kind) =>
       savedKinds.includes(kind)
         ? path[0] === stack

@@ -104,12 +104,18 @@ export class Steward {
    * until this member has caught up. The writes are stored together or not at all, so use `changeRows` for those of several teams.
    *
    * @param computeWrites reads the current records and returns the writes, or none if there is nothing to do
-   * @param options set `isGuarded` for a change that may add containers
+   * @param options set `isGuarded` for a change that may add containers, and `areFollowUps` if no write may override a user's edit
    */
-  change(stewardKey: string, computeWrites: () => readonly Write[], { isGuarded = false } = {}): Promise<void> {
+  change(
+    stewardKey: string,
+    computeWrites: () => readonly Write[],
+    { isGuarded = false, areFollowUps = false } = {},
+  ): Promise<void> {
     return this.#queue.run(stewardKey, async () => {
       await this.#deps.whenCaughtUp?.();
-      const writes = markFollowUps(computeWrites(), stewardKey);
+      const writes = areFollowUps
+        ? computeWrites().map((write) => ({ ...write, isFollowUp: true }))
+        : markFollowUps(computeWrites(), stewardKey);
       if (writes.length === 0) return;
       const records = this.#deps.catalog.draft(writes);
       if (isGuarded) await this.#deps.guard?.().admit(writes, records);

@@ -5,6 +5,7 @@ import type { CommandTable } from '../catalog/core/command.ts';
 import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
 import { commandCheck, commandHandler, extraWrites } from '../catalog/extension-points.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { migrateCatalog } from '../catalog/migrate-catalog.ts';
 import type { EventsServices } from '../events/index.ts';
 import { idleControllers } from '../lib/controllers/controller.ts';
 import { KeyGuard, type KeyGuardDeps } from '../lib/controllers/key-guard.ts';
@@ -107,6 +108,7 @@ export function createHostsModule(base: HostsModuleDeps) {
   const controllers = createControllers({ ...deps, hostChanges, guard });
   const api = createHostsApi(deps, serveControllerChecks(controllers, deps.calls, view));
   const memberControllers = base.isWorkerHost ? idleControllers : controllers;
+  migrateCatalog({ ...deps, controllers: memberControllers, stewardOf: (key) => view.stewardOf(key) });
   const checkClock = defineClockCheck(memberControllers, deps);
   if (!base.isWorkerHost) recordMeshTimeline({ ...deps, hostChanges });
   const natDetector = new NatDetector({ ...deps, hostChanges, controllers: memberControllers });

@@ -9,8 +9,10 @@ import {
 import type { BlobBundle } from '../../../../protocol/schemas/data/backups/manifest.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
+import { withSavedLogins } from '../../../foundation/migrations/core/early-format-2/backups.ts';
 import { encryptSecret } from '../../../foundation/resources/secrets.ts';
 import { backupRecords, meshBackupRecords } from '../../../storage/archives/records.ts';
+import { databaseRecords } from '../../../storage/volumes/records.ts';
 import { damaged } from '../archive.ts';
 import { type AnyBackup, inPlace, onlyIn } from '../core/places.ts';
 import { targetRecords } from '../places/records.ts';
@@ -20,6 +22,7 @@ import { repositoryOf } from '../places/restic/target-keys.ts';
 import { type MeshArchive, readMeshArchive } from '../read-mesh-archive.ts';
 import { backupsAmong, readImageBlobs, readManifest } from '../targets/manifests.ts';
 import { initialRecords } from './core/initial-records.ts';
+import { migratedRecords } from './core/migrated-records.ts';
 import { valuesOf } from './core/restored-records.ts';
 import { cipherOf, type FreshHost, type SavedMesh, storeBlob } from './saved-mesh.ts';
 
@@ -65,7 +68,8 @@ export async function readOffsiteBackup(offsite: Offsite, backupId: string | und
   if (mesh === undefined || ref === undefined) throw damaged();
   const archive = await readMeshArchive(restic.read(repository, ref.snapshotId, ref.path, signal));
   const restore: SavedMesh['restore'] = async (host) => {
-    const { records } = archive;
+    const records = migratedRecords(archive.records, host.member);
+    const databases = valuesOf(archive.records, databaseRecords);
     const { target, isChanged } = targetOf(repository, repositoryId, archive, host.member.joinedAt);
     // The catalog lists the earlier backups, which may have what a partial one lacks.
     const earlier = <T extends AnyBackup>(listed: readonly T[]) =>
@@ -77,7 +81,7 @@ export async function readOffsiteBackup(offsite: Offsite, backupId: string | und
     const ofStacks = [
       ...stacks.map((each) => inPlace(each, target.name)),
       ...earlier(valuesOf(records, backupRecords)),
-    ];
+    ].map((each) => withSavedLogins(each, databases));
     const lackImages = [...meshes, ...ofStacks].flatMap(({ id, failed }) =>
       failed.some(({ kind }) => kind === 'images') ? id : [],
     );

@@ -3,6 +3,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { type Result, watch } from '../../../foundation/lib/controllers/controller.ts';
+import { formerRejoinKey } from '../../../foundation/migrations/core/early-format-2/moved-records.ts';
 import { rejoinRecords, restoreRecord } from '../../../workloads/apps/records.ts';
 import { matchContainers, missingHosts } from './core/match-containers.ts';
 import type { MeshRestoreDeps } from './deps.ts';
@@ -42,6 +43,8 @@ export class RestoreController {
     if (restore === undefined) return;
     for (const hostId of view.liveHostIds()) {
       if (records.get(rejoinRecords.key(hostId)) || view.recordOf(hostId)?.engine.state !== 'ready') continue;
+      // A migration is about to move the result that the host already has.
+      if (catalog.record(formerRejoinKey(hostId))?.deleted === false) continue;
       signal.throwIfAborted();
       const value = matchContainers(records, hostId, view.containers());
       await steward.change(key, () => [{ key: rejoinRecords.key(hostId), value }]);

@@ -48,7 +48,9 @@ export function planDatabase(
   if (base === undefined) return [];
   const { name, passwordSecret } = base;
   const database = `${stack}/${name}`;
-  const { engine, version, image, databaseName, user, pgdata } = stored.database ?? base;
+  const { engine, version, image } = stored.database ?? base;
+  // The definition comes first, because a backup that was migrated has only the default login.
+  const { databaseName, user, pgdata } = saved?.volume === stored.name ? saved : (stored.database ?? base);
   if (current && !saved) {
     // With a tar file or --into, the user has chosen this volume.
     if (into || !old) draft.report('warning', msg('restores.database-unchecked', { database, image }));

@@ -10,6 +10,7 @@ import { mapStackFields } from '../../../foundation/catalog/core/stack-fields.ts
 import { firstNameOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { SecretCipher } from '../../../foundation/catalog/secret-cipher.ts';
 import { tryUntrustedJson } from '../../../foundation/lib/core/try-json.ts';
+import { migrateDescription } from '../../../foundation/migrations/core/migrate.ts';
 import { checkFormat, damaged } from '../archive.ts';
 import type { AnyBackup } from '../core/places.ts';
 import { type BackupsDeps, openTarget } from '../deps.ts';
@@ -61,8 +62,8 @@ export async function readManifest(
     if (sizeBytes > MANIFEST_MAX_BYTES) throw invalid();
     chunks.push(chunk);
   }
-  const manifest: { readonly version?: unknown } = Object(
-    tryUntrustedJson(Buffer.concat(chunks).toString(), MANIFEST_VALUES_MAX),
+  const manifest: { readonly version?: unknown } = migrateDescription(
+    Object(tryUntrustedJson(Buffer.concat(chunks).toString(), MANIFEST_VALUES_MAX)),
   );
   if (typeof manifest.version === 'number') checkFormat(manifest.version);
   if (!isManifest(manifest)) throw invalid();

@@ -14,6 +14,7 @@ import { formatBytes } from '../../../../protocol/units.ts';
 import { DATA_FORMAT } from '../../../../protocol/version.ts';
 import type { Archive } from '../../../foundation/lib/archive-file.ts';
 import { checkComplexity, tryUntrustedJson } from '../../../foundation/lib/core/try-json.ts';
+import { migrateDescription } from '../../../foundation/migrations/core/migrate.ts';
 import { checkFormat, damaged, frameOf, readFrame } from '../archive.ts';
 
 /*
@@ -134,5 +135,6 @@ export async function readDownload(reader: ByteReader, scope: Scope, onSize: (si
     onSize(sizeBytes);
     json += decoder.write(chunk);
   }
-  return { description: tryUntrustedJson(json + decoder.end(), DESCRIPTIONS[scope].values), parts };
+  const description: object = Object(tryUntrustedJson(json + decoder.end(), DESCRIPTIONS[scope].values));
+  return { description: migrateDescription(description), parts };
 }

@@ -1,6 +1,7 @@
 import type { TSchema } from 'typebox';
 import { compareText } from '../../lib/core/order.ts';
 import { parseHistoryKey } from '../../mesh/core/records/keys.ts';
+import { migrateValue } from '../../migrations/core/migrate.ts';
 import { firstFreeName } from './deleted-stacks.ts';
 import { type AnyRecordKind, mostSpecificFirst } from './record-kind.ts';
 import { mapStackFields } from './stack-fields.ts';
@@ -74,13 +75,14 @@ export class StackNames {
     return schema === undefined ? value : mapStackFields(schema, value, (id) => this.nameOf(id));
   }
 
-  /** Returns the value of a raw record as modules see it. It is not validated. */
+  /** Returns the value of a raw record as modules see it, in the newest format that it reaches alone. It is not validated. */
   valueOf({ key, value: json }: { readonly key: string; readonly value: string }): object {
+    const parsed = migrateValue(key, JSON.parse(json));
     // Even if no stack is renamed now, a value can have the suffixed ID of one that was removed, and a lost version a former name.
-    if (this.isEmpty && parseHistoryKey(key) === undefined && !/\.\d+"/.test(json)) return JSON.parse(json);
-    const value = this.byName(this.schemaOf(key), JSON.parse(json));
-    const isStack = (parseHistoryKey(key)?.of ?? key) === STACK_PREFIX + value.id;
-    return isStack ? { ...value, name: this.nameOf(value.id) } : value;
+    if (this.isEmpty && parseHistoryKey(key) === undefined && !/\.\d+"/.test(json)) return parsed;
+    const value: { readonly id?: string } = this.byName(this.schemaOf(key), parsed);
+    const { id = '' } = value;
+    return (parseHistoryKey(key)?.of ?? key) === STACK_PREFIX + id ? { ...value, name: this.nameOf(id) } : value;
   }
 
   /** Returns the schema of the values at a key, in either form. */

@@ -76,6 +76,8 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.task-failed': '数据库客户端失败，退出码 {exitCode}：{output}',
   'databases.switched': '数据库现在以 {image} 运行在新数据上。旧数据作为卷 {volume} 的旧拷贝保留。',
   'databases.reverted': '数据库正在使用原有数据提供服务。',
+  'databases.ended-by-upgrade':
+    '此操作运行期间 Shoal 被升级，无法继续。旧数据完好，已载入的数据在卷 {volume} 中。如果数据库已停止，请用 `shoal deploy {database} --version {version}` 启动它，然后重新导入或升级。',
   'databases.not-reverted':
     '旧数据完好，但数据库可能已停止。如果 `shoal volume show {volume}` 将这些数据列为旧拷贝，请运行 `shoal volume switch {volume}`。然后用 `shoal deploy {database} --version {version}` 启动它。',
   'databases.adopt-mysql':
