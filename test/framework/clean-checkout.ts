@@ -2,12 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 
 /**
- * Makes `folder` a checkout of the last commit of a repository, and returns the short ID of that commit. Edits in the repository then
- * do not disturb a long run. Of an earlier checkout in that folder, only the installed packages and caches stay.
+ * Makes `folder` a checkout of a commit of a repository, by default the last, and returns the short ID of that commit. Edits in the
+ * repository then do not disturb a long run. Of an earlier checkout in that folder, only the installed packages and caches stay.
  */
-export function cleanCheckout(repository: string, folder: string): string {
+export function cleanCheckout(repository: string, folder: string, revision = 'HEAD'): string {
   const git = (cwd: string, ...args: string[]) => execFileSync('git', args, { cwd, encoding: 'utf8' }).trim();
-  const commit = git(repository, 'rev-parse', '--short=9', 'HEAD');
+  const commit = git(repository, 'rev-parse', '--short=9', revision);
   if (!existsSync(`${folder}/.git`)) git(repository, 'clone', '--quiet', '--no-checkout', '.', folder);
   git(folder, 'fetch', '--quiet', repository, 'HEAD');
   git(folder, 'checkout', '--quiet', '--force', '--detach', commit);
