@@ -59,6 +59,20 @@ describe('a route', () => {
     });
   });
 
+  it('follows the endpoints of its fallback app', async () => {
+    await onMesh({ hosts: 1 }, async (mesh) => {
+      for (const app of ['web', 'spare']) await deployed(mesh, 1, deployOf(app, 1));
+      const options = { fallback: { app: 'spare', port: 80 } };
+      await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', ...routeRequest('shop.test:80'), options });
+      // By then nothing else causes a new configuration, such as the route's certificate.
+      await mesh.advance(20_000);
+      await deployed(mesh, 1, scaleOf('spare', 2));
+      await mesh.advance(1_000);
+      const endpoints = [expect.anything(), expect.anything()];
+      expect(routesOn(mesh.host(1))).toMatchObject([{ fallback: { backend: { endpoints } } }]);
+    });
+  });
+
   it('that was claimed on both sides of a partition goes to the older claim, until that is removed', async () => {
     await onMesh({ ...three, hosts: 4 }, async (mesh) => {
       for (const app of ['old', 'new']) await deployed(mesh, 1, deployOf(app, 1));

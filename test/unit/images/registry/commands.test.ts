@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { restoredTag } from '../../../../agent/images/registry/core/tags.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { ManifestFacts, ManifestRecord, TagRecord } from '../../../../protocol/schemas/images/image.ts';
 import { newWorld, validateRecord, type World } from '../../../framework/model-world.ts';
@@ -304,6 +305,17 @@ describe('an immutable tag', () => {
       push(factsOf(5), 'latest'),
     ])
       expect(world.ask(command)).toMatchObject({ ok: true });
+  });
+
+  it('returns to the earlier push of a conflict, while a mutable tag beside it keeps the later one', () => {
+    const world = released();
+    const restored = ['v1', 'latest'].map((tag) => {
+      const earlier = tagOf(world, tag) ?? expect.fail(`there is no tag ${tag}`);
+      const later = { digest: digestOf(3), pushedAt: '2031-01-01T00:00:00.000Z' };
+      world.change<TagRecord>(`tags/${repository}/${tag}`, later);
+      return restoredTag(world, earlier)?.digest;
+    });
+    expect(restored).toEqual([digestOf(2), undefined]);
   });
 
   it('cannot be in an upstream repository', () => {

@@ -2,9 +2,10 @@ import { expect, it } from 'vitest';
 import { previewRoutes } from '../../../../agent/stacks/deploys/core/preview-routes.ts';
 import { CLOSED } from '../../../../agent/traffic/ingress/core/access-rules.ts';
 import { atOwnAddress, inheritedBy, readServedTable } from '../../../../agent/traffic/ingress/core/route-table.ts';
-import type { RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
+import { routeRecords } from '../../../../agent/traffic/ingress/records.ts';
+import type { RouteRecord, RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
-import { add, worldWithApps } from './fixtures.ts';
+import { add, put, worldWithApps } from './fixtures.ts';
 
 const ann = { basicAuth: [{ name: 'ann', passwordHash: `$2y$05$${'a'.repeat(53)}` }] };
 const bob = { basicAuth: [{ name: 'bob', passwordHash: `$2y$05$${'b'.repeat(53)}` }] };
@@ -37,6 +38,16 @@ it('passes those rules on to a preview', () => {
   add(world, 'shop', 'a.test/x:80', stripped);
   const copy = { ...add(world, 'shop', '80'), stack: 'web-pr-1', host: 'web-pr-1.apps.test', previewOf: 'web' };
   expect(inheritedBy(world, copy)).toContainEqual(ann);
+});
+
+it("serves a preview's route with the password of its parent", () => {
+  const world = worldWithApps();
+  add(world, 'shop', 'a.test:80', has(ann));
+  world.do({ kind: 'stack.put', stack: 'copy' });
+  world.do({ kind: 'app.put', stack: 'copy', app: 'shop' });
+  const preview = world.do({ ...put('shop', 'b.test:80'), stack: 'copy' }).body as RouteRecord;
+  world.change<RouteRecord>(routeRecords.key('copy', 'shop', preview.id), { previewOf: 'web' });
+  expect(readServedTable(world).served.find(({ id }) => id === preview.id)?.options?.policies).toEqual([ann]);
 });
 
 it('has the rules of its file in a fork, where it gets a name', () => {

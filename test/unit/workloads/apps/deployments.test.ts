@@ -42,6 +42,18 @@ describe('deploy', () => {
     expect(world.get(`operations/${operation.id}`)).toEqual(operation);
   });
 
+  it('of only a new image keeps the digests and platforms of the sidecars', () => {
+    const world = newWorld();
+    const extras = {
+      extraImages: { tail: `tail@sha256:${'a'.repeat(64)}` },
+      extraPlatforms: { tail: ['linux/arm64'] },
+    };
+    const sidecars = [{ name: 'tail', image: 'tail:1' }];
+    finish(world, started(world, { ...deploy(1), spec: { ...spec(), sidecars }, ...extras }));
+    started(world, { kind: 'app.deploy', ...inDefault, image: 'nginx:2' });
+    expect(world.get('versions/web/shop/000002')).toMatchObject({ spec: { image: 'nginx:2', sidecars }, ...extras });
+  });
+
   it('remembers what to restore, and keeps other clusters', () => {
     const world = newWorld();
     world.do({ kind: 'cluster.put', cluster: 'edge', selector: [] });
