@@ -4,7 +4,7 @@ import { isActive } from '../../../../protocol/workloads/run-state.ts';
 import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
 import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { laterChoiceThan } from '../../../workloads/apps/core/conflicts.ts';
+import { laterChoiceThan, withoutSuperseded } from '../../../workloads/apps/core/conflicts.ts';
 import { appRecords, fileRecords, runRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { missingRecords } from './references.ts';
 import { deletedValue, NO_REPAIR, type Repair, type RepairView } from './repair.ts';
@@ -41,7 +41,7 @@ export function nextRepair(view: RepairView, { stack, name, running, nowMs }: Ob
 }
 
 /**
- * Restores an app that lost its name to a first deploy that then failed. If a user deleted the app instead, this deletes the
+ * Restores an app that lost its name to a first deploy that then failed. If there is none, or a user deleted the app, this deletes the
  * versions, files and runs that the other side of a partition added.
  */
 function repairDeleted(view: RepairView, stack: string, name: string): Repair {
@@ -53,10 +53,13 @@ function repairDeleted(view: RepairView, stack: string, name: string): Repair {
     deleted.some(
       ({ uid, state, updatedAt }) => uid === app.uid || (state === 'deleting' && updatedAt >= app.updatedAt),
     );
-  const loser = view.list(historyOf(key)).findLast(({ value }) => value.state === 'active' && !wasDeleted(value));
+  const loser = view
+    .list(historyOf(key))
+    .flatMap(({ value }) => withoutSuperseded(view, value) ?? [])
+    .findLast((app) => app.state === 'active' && !wasDeleted(app));
   if (last.state === 'active' && loser !== undefined) {
     const message = msg('integrity.event-app-restored', { app: `${stack}/${name}` });
-    return { writes: [{ key, value: loser.value }], events: [{ kind: 'app.restored', message }] };
+    return { writes: [{ key, value: loser }], events: [{ kind: 'app.restored', message }] };
   }
   const left = [...view.list(versionRecords.prefix(stack, name)), ...view.list(fileRecords.prefix(stack, name))];
   return deleting([...left, ...strandedRuns(view, stack, name)]);

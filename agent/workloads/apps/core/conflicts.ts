@@ -21,6 +21,7 @@ import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { readOperation, supersedeOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { appRecords, chosenMsOf, runRecords } from '../records.ts';
 import { startMsOf } from './change-times.ts';
+import { restoreDeployments } from './deployments.ts';
 import { modeOf } from './modes.ts';
 import { readAppOperation, runningOperation } from './operations.ts';
 import { isRolling, rescale } from './rollout/rollout.ts';
@@ -86,6 +87,23 @@ export function settleConflict(view: CatalogView, stack: string, name: string, n
     .list(runRecords.prefix(stack, name))
     .filter(({ value: run }) => run.appUid === kept.uid && run.appUid !== chosen.uid && isActive(run));
   return [{ key, value: merged }, ...endings, ...stranded.map((run) => ({ key: run.key, value: undefined }))];
+}
+
+/**
+ * Returns a record that has lost a conflict, without what its superseded operations had asked for. No operation would prove or undo
+ * that if the record came back. Returns undefined if the app was created by such an operation, and has never run.
+ */
+export function withoutSuperseded(view: CatalogView, lost: App): App | undefined {
+  const superseded = lost.deployments.flatMap(({ operationId, reached }) => {
+    const operation = readAppOperation(view, operationId);
+    // A first deploy can have succeeded on its own side, while the other side has superseded it.
+    const hasSucceeded = operation?.previous === undefined && reached !== undefined;
+    return operation?.state === 'superseded' && !hasSucceeded ? operation : [];
+  });
+  let { deployments } = lost;
+  for (const operation of superseded) deployments = restoreDeployments({ ...lost, deployments }, operation);
+  const hasNeverRun = deployments.length === 0 && superseded.some(({ created }) => created?.app);
+  return hasNeverRun ? undefined : { ...lost, deployments };
 }
 
 /** Lists the parts of the kept record that a user changed after the other side's changes, with their times. */

@@ -150,6 +150,20 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       }),
   );
 
+  it('an app whose first deploy was superseded does not return when that of the other side fails', () =>
+    onMesh(options, async (mesh) => {
+      const ids: string[] = [];
+      // Each deploy waits for the hosts that have just gone down, so both still run when the partition heals.
+      await mesh.advance(1_000);
+      mesh.partition([3], [1, 2]);
+      await mesh.advance(10_000);
+      for (const via of [3, 1]) ids.push(await begin(mesh, via, deployOf('web', 3, { memoryBytes: 2 ** 40 })));
+      await heal(mesh);
+      const { platform } = mesh.host(1);
+      expect(ids.map((id) => platform.operation(id)?.state).sort()).toEqual(['failed', 'superseded']);
+      expect([platform.apps('team'), platform.versions('team', 'web')]).toEqual([[], []]);
+    }));
+
   it.each([true, false])('two different v1 are kept, and the later keeps its containers (same app: %s)', (isSameApp) =>
     onMesh(options, async (mesh) => {
       if (isSameApp) await mesh.run(1, { kind: 'app.put', ...web });
