@@ -21,7 +21,6 @@ import type { CatalogRecord } from '../../foundation/mesh/core/records/record.ts
 import { storedRecords } from '../../foundation/mesh/mesh-disk.ts';
 import { migrateSaved } from '../../foundation/migrations/core/migrate.ts';
 import { manifestRecords, tagRecords } from '../../images/registry/records.ts';
-import { deployedVersions } from '../../stacks/deploys/core/stack-data.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
 import { updatePolicyRecords } from '../../stacks/deploys/image-update-records.ts';
 import { chunkRecords, settingsRecords } from '../../stacks/deploys/records.ts';
@@ -33,7 +32,8 @@ import { appRecords, fileRecords, stackRecords, versionRecords } from '../../wor
 import { secretRecords, secretVersionRecords } from '../../workloads/secrets/records.ts';
 import { withSingleServers } from '../databases/ha/core/single-servers.ts';
 import { checkFormat, damaged, encodeEntry, entryReader } from './archive.ts';
-import { imageManifestsOf, ownImagesOf } from './core/coverage.ts';
+import { hasImagesOf, imageManifestsOf, ownImagesOf, restorableVersionsOf } from './core/coverage.ts';
+import { withLastSucceeded } from './core/last-succeeded.ts';
 import type { BackupsDeps } from './deps.ts';
 import type { Places } from './places/place.ts';
 import { scheduleRecords } from './schedules/records.ts';
@@ -80,7 +80,7 @@ export function stackDefinition(deps: BackupsDeps, stack: string, volumes: Volum
     kinds.flatMap(({ name }) => [`${name}/${path}`, ...keysUnder(records, `${name}/${path}/` as KeyPrefix<unknown>)]);
   const keys = new Set([
     ...keysOf(savedKinds, stack),
-    ...deployedVersions(records, stack).flatMap(({ spec }) =>
+    ...restorableVersionsOf(records, stack).flatMap(({ spec }) =>
       (spec.networks ?? []).map(({ name }) => networkRecords.key(name)),
     ),
     ...otherDatabasesOf(records, stack, volumes).flatMap((each) => [
@@ -198,8 +198,8 @@ function withSaved(current: CatalogView, writes: readonly Write[]): CatalogView 
 }
 
 /**
- * The saved records of a stack over the current ones of the mesh, with each database as a single server. `saved` has only saved ones,
- * unchanged, including networks, image manifests and tags.
+ * The saved records of a stack over the current ones of the mesh, with each database as a single server, and without the deploys that
+ * were under way. `saved` has only saved ones, unchanged, including networks, image manifests and tags.
  */
 export type SavedDefinition = CatalogView & { readonly saved: CatalogView };
 
@@ -225,5 +225,6 @@ export async function readDefinition(
     return others.length > 0 ? [...own, ...(await scan(databaseKinds, isOfDatabase))] : own;
   }
   const writes = definition ? await places.firstOf(definition, read) : [];
-  return { ...withSingleServers(withSaved(current, writes)), saved: overlay(EMPTY, writes) };
+  const view = withLastSucceeded(withSaved(current, writes), stack, (version) => hasImagesOf(images, version));
+  return { ...withSingleServers(view), saved: overlay(EMPTY, writes) };
 }

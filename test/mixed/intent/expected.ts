@@ -185,7 +185,8 @@ export class Expectations {
     for (const backup of after.backups) {
       const isNew =
         backup.stack === stack && backup.cause !== 'upload' && !before.facts.has(`mesh backup ${backup.id}`);
-      const isFromBefore = isUnchanged || (only?.route === 'restoreStack' && backup.cause === 'restore');
+      const isOfRestore = only?.route === 'restoreStack' && backup.cause === 'restore';
+      const isFromBefore = isOfRestore || (isUnchanged && precedesBuilds(period, backup.takenAt));
       // A failed deploy can leave its files as the source. A restore brings back the last good deploy instead.
       const hasFailed = before.stacks.get(stack)?.deploys?.[0]?.state === 'failed';
       if (isNew && isFromBefore && !hasFailed && !backup.only && !before.facts.has(`${stack} pending-variable`))
@@ -204,6 +205,15 @@ export class Expectations {
       this.#earlierReleases.set(key, isNext ? before.facts.get(`${key} runs release`) : undefined);
     }
   }
+}
+
+/** A build deploys an app without a request. Checks that no such deploy of a period had succeeded at some time. */
+function precedesBuilds({ run, subject, before, after }: Period, at: string): boolean {
+  return after.apps.every(({ stack, name, updatedAt }) => {
+    const [old, now] = [before, after].map(({ facts }) => facts.get(`${stack} app ${name} runs version`));
+    if (stack !== subject || old === now) return true;
+    return Number(now) === Number(old) + 1 && Date.parse(at) + run.mesh.clockErrorMs < Date.parse(updatedAt);
+  });
 }
 
 /** Lists the deploys that the history of a stack has got in a period. */

@@ -21,6 +21,7 @@ export interface Inventory {
   readonly facts: Facts;
   /** With their deploys, by their first name. */
   readonly stacks: ReadonlyMap<string, ApiResponse<'getStack'>>;
+  readonly apps: readonly ApiItem<'listApps'>[];
   readonly backups: readonly ApiItem<'listBackups'>[];
   readonly failedBackups: readonly ApiItem<'listOperations'>[];
   readonly routes: readonly ApiItem<'listRoutes'>[];
@@ -92,7 +93,7 @@ export async function readInventory(run: Run, admin: Client): Promise<Inventory>
   const has = (feature: Feature) => run.layout.features.includes(feature);
   const atMs = run.world.nowMs();
   const stacks = await readStacks(admin, add);
-  await readApps(admin, add);
+  const apps = await readApps(admin, add);
   const routes = await readRoutes(admin, add);
   await readData(admin, add, has('databases'));
   const backups = await admin.list('listBackups');
@@ -110,6 +111,7 @@ export async function readInventory(run: Run, admin: Client): Promise<Inventory>
     atMs,
     facts,
     stacks,
+    apps,
     backups,
     failedBackups,
     routes,
@@ -152,8 +154,9 @@ async function readStacks(admin: Client, add: Add): Promise<Inventory['stacks']>
   return stacks;
 }
 
-async function readApps(admin: Client, add: Add): Promise<void> {
-  for (const app of await admin.list('listApps')) {
+async function readApps(admin: Client, add: Add): Promise<Inventory['apps']> {
+  const apps = await admin.list('listApps');
+  for (const app of apps) {
     const { stack, name, deployments } = app;
     if (isTemporary(stack)) continue;
     const key = `${stack} app ${name}`;
@@ -173,6 +176,7 @@ async function readApps(admin: Client, add: Add): Promise<void> {
       add(`${key} runs digest`, resolvedImage?.split('@')[1]);
     }
   }
+  return apps;
 }
 
 async function readRoutes(admin: Client, add: Add): Promise<Inventory['routes']> {

@@ -2,6 +2,7 @@ import type { Digest } from '../../../../protocol/digest.ts';
 import { parseResolvedImage, upstreamOf } from '../../../../protocol/images/image-reference.ts';
 import type { BackupRecord, LeftOut } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { ManifestRecord } from '../../../../protocol/schemas/images/image.ts';
+import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { imagesOf } from '../../../../protocol/workloads/extra-containers.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { manifestRecords } from '../../../images/registry/records.ts';
@@ -12,6 +13,7 @@ import {
   writablePathsOf,
 } from '../../../stacks/deploys/core/stack-data.ts';
 import { withSingleServers } from '../../databases/ha/core/single-servers.ts';
+import { withLastSucceeded } from './last-succeeded.ts';
 
 /**
  * Lists the data of a stack that its backups leave out.
@@ -43,17 +45,30 @@ export function leftOutOf(
   ];
 }
 
-/** Lists the deployed images of a stack and its linked databases that were pushed to the mesh. */
+/** Lists the images of some versions that were pushed to the mesh. */
+const pushedImagesOf = (versions: readonly Version[]): BackupRecord['images'] =>
+  [...new Set(versions.flatMap(imagesOf).map(({ resolvedImage = '' }) => resolvedImage))]
+    .flatMap((image) => parseResolvedImage(image) ?? [])
+    .flatMap(({ repository, digest }) => (upstreamOf(repository) === undefined ? { repository, digest } : []));
+
+/** Lists the versions of a stack that a backup must be able to run: the deployed ones, and those that a restore would go back to. */
+export const restorableVersionsOf = (view: CatalogView, stack: string): Version[] =>
+  [view, withLastSucceeded(view, stack)].flatMap((each) => deployedVersions(each, stack));
+
+/** Lists the images that a backup has: those of a stack and its linked databases that were pushed to the mesh. */
 export function ownImagesOf(catalog: CatalogView, stack: string): BackupRecord['images'] {
   const view = withSingleServers(catalog);
   const linked = linkedDatabasesOf(view, stack).flatMap((database) =>
     deployedVersions(view, database.stack).filter(({ app }) => app === database.name),
   );
-  const images = [...deployedVersions(view, stack), ...linked].flatMap(imagesOf);
-  return [...new Set(images.map(({ resolvedImage = '' }) => resolvedImage))]
-    .flatMap((image) => parseResolvedImage(image) ?? [])
-    .flatMap(({ repository, digest }) => (upstreamOf(repository) === undefined ? { repository, digest } : []));
+  return pushedImagesOf([...restorableVersionsOf(view, stack), ...linked]);
 }
+
+/** Checks whether the images of a backup include those that were pushed for a version. */
+export const hasImagesOf = (images: BackupRecord['images'], version: Version): boolean =>
+  pushedImagesOf([version]).every((image) =>
+    images.some(({ repository, digest }) => repository === image.repository && digest === image.digest),
+  );
 
 /** Lists the manifests of images, for all platforms. */
 export function* imageManifestsOf(view: CatalogView, images: BackupRecord['images']): Generator<ManifestRecord> {
