@@ -1,10 +1,10 @@
 import { formatMessage, type Message, verbatim } from './messages/message.ts';
 
 /**
- * What is unavailable for the moment: another host, its disk or Docker engine, an external server, or capacity under `load`.
+ * What is unavailable for the moment: another host, its disk or Docker engine, an external server, capacity under `load`, or a `record`.
  * A timeout does not tell, so its outage is `unknown`.
  */
-export type Outage = 'host' | 'disk' | 'docker' | 'external' | 'load' | 'unknown';
+export type Outage = 'host' | 'disk' | 'docker' | 'external' | 'load' | 'record' | 'unknown';
 
 interface ErrorKind {
   readonly status: number;
@@ -66,6 +66,13 @@ export const errors = {
     retryable: true,
     outage: 'disk',
     title: 'The change could not be written to disk',
+  },
+  'record-unreadable': {
+    status: 409,
+    exit: 4,
+    retryable: true,
+    outage: 'record',
+    title: 'A record that this depends on cannot be read',
   },
   unplaceable: { status: 409, exit: 1, retryable: true, title: 'Not all replicas can be placed' },
   'image-not-found': { status: 422, exit: 1, retryable: false, title: 'The image cannot be pulled' },

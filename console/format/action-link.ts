@@ -27,6 +27,7 @@ const logs: Target = ({ stack = '', app = '' }) => ({
   label: 'overview.logs',
 });
 const hostPage: Target = ({ host = '' }) => open('hosts', host);
+const record: Target = ({ key = '' }) => ({ href: linkTo(['records', key]), label: 'link.open', name: key });
 const data = ofStack('data', 'link.data');
 const updates = ofStack('updates', 'link.updates');
 const backups = page('settings?tab=backups', 'nav.backups');
@@ -48,6 +49,7 @@ const targets: Readonly<Record<ActionOperation, Target | null>> = {
     href: linkTo(['deploy-stack', stack], { add: 'postgres' }),
     label: 'link.postgres',
   }),
+  deleteUnreadableRecord: record,
   deploy: ({ stack, app, keepImageOf: version, memoryLimitBytes, cluster }) => ({
     href: linkTo(['deploy'], { stack, app, version, memoryLimitBytes, cluster }),
     label: 'link.memory',
@@ -69,6 +71,7 @@ const targets: Readonly<Record<ActionOperation, Target | null>> = {
   getPushPlan: ofStack('deploys', 'link.deploys'),
   getRestore: backups,
   getStack: workload,
+  getUnreadableRecord: record,
   getUsage: hosts,
   getVolume: ({ stack = '', volume = '' }) => open('volumes', stack, volume),
   listAccessTokens: page('account', 'nav.account'),

@@ -29,6 +29,7 @@ const OperationsScreen = lazy(
   async () => (await import('../screens/foundation/operations/operations.tsx')).OperationsScreen,
 );
 const QuotasScreen = lazy(async () => (await import('../screens/tenancy/quotas/quotas.tsx')).QuotasScreen);
+const RecordScreen = lazy(async () => (await import('../screens/health/records/record.tsx')).RecordScreen);
 const RepositoryScreen = lazy(async () => (await import('../screens/images/registry/repository.tsx')).RepositoryScreen);
 const RouteScreen = lazy(async () => (await import('../screens/traffic/network/route.tsx')).RouteScreen);
 const SettingsScreen = lazy(async () => (await import('../screens/foundation/settings/settings.tsx')).SettingsScreen);
@@ -104,6 +105,12 @@ export function Screen() {
       return (
         <IfAllowed permission="audit.read" fallback={<NotFound />}>
           <AuditScreen />
+        </IfAllowed>
+      );
+    case 'records':
+      return (
+        <IfAllowed permission="record.read" fallback={<NotFound />}>
+          <RecordScreen key={first} recordKey={first ?? ''} />
         </IfAllowed>
       );
     case 'settings':

@@ -12,6 +12,8 @@ const plainActions = [
   'audit.read',
   'audit.verify',
   'operation.retry',
+  'record.read',
+  'record.delete',
   'setting.delete',
 ] as const;
 

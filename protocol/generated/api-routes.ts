@@ -247,6 +247,7 @@ interface Schemas {
   TransferPlan: Static<typeof import('../schemas/tenancy/team-requests.ts').TransferPlan>;
   TransferRequest: Static<typeof import('../schemas/tenancy/team-requests.ts').TransferRequest>;
   UnlinkRequest: Static<typeof import('../schemas/data/database-link.ts').UnlinkRequest>;
+  UnreadableRecord: Static<typeof import('../schemas/health/unreadable-record.ts').UnreadableRecord>;
   UpdatePolicyChange: Static<typeof import('../schemas/data/update.ts').UpdatePolicyChange>;
   UpdateRequest: Static<typeof import('../schemas/data/update.ts').UpdateRequest>;
   UpgradeRequest: Static<typeof import('../schemas/fleet/release.ts').UpgradeRequest>;
@@ -561,6 +562,10 @@ export interface RouteTypes {
     request: { params: { name: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deleteUnreadableRecord: {
+    request: { params?: never; query: { key: string; force?: boolean }; body?: never };
+    response: undefined;
+  };
   deleteUpstream: {
     request: { params: { name: string | number }; query?: { team?: string }; body?: never };
     response: undefined;
@@ -869,6 +874,10 @@ export interface RouteTypes {
   getTemplateLibrary: {
     request: { params: { name: string | number }; query?: never; body?: never };
     response: Schemas['TemplateLibrary'];
+  };
+  getUnreadableRecord: {
+    request: { params?: never; query: { key: string }; body?: never };
+    response: Schemas['UnreadableRecord'];
   };
   getUpstream: {
     request: { params: { name: string | number }; query?: { team?: string }; body?: never };
@@ -1777,6 +1786,7 @@ export const routes = {
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
   deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
   deleteTemplateLibrary: { method: 'DELETE', path: '/v1/template-libraries/{name}' },
+  deleteUnreadableRecord: { method: 'DELETE', path: '/v1/unreadable-record' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{name}' },
   deleteUser: { method: 'DELETE', path: '/v1/users/{user}' },
   deleteVersion: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/versions/{number}' },
@@ -1857,6 +1867,7 @@ export const routes = {
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
   getTemplate: { method: 'GET', path: '/v1/templates/{library}/{template}' },
   getTemplateLibrary: { method: 'GET', path: '/v1/template-libraries/{name}' },
+  getUnreadableRecord: { method: 'GET', path: '/v1/unreadable-record' },
   getUpstream: { method: 'GET', path: '/v1/upstreams/{name}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getUsageReport: { method: 'GET', path: '/v1/usage-report' },

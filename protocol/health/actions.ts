@@ -46,6 +46,7 @@ const safeCommands = {
   getPushPlan: ({ stack }) => line('stack deploy', stack),
   getRestore: () => 'agent restore show',
   getStack: ({ stack }) => line('stack show', stack),
+  getUnreadableRecord: ({ key }) => line('mesh record show', key),
   getUsage: () => 'top',
   getVolume: ({ stack, volume }) => line('volume show', pathOf(stack, volume)),
   listAccessTokens: () => 'token ls',
@@ -76,6 +77,7 @@ const safeCommands = {
 
 /** These can lose data, so a problem offers them only as its last resort. */
 const lossyCommands = {
+  deleteUnreadableRecord: ({ key }) => line('mesh record rm', key),
   removeHost: ({ host }) => line('host rm', host),
   removeOldContainers: ({ stack }) => line('adopt --remove-old', stack),
   restoreStack: ({ stack, backup }) => line('restore', stack, '--backup', backup),

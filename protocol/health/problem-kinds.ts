@@ -68,6 +68,7 @@ export const problemKinds = {
   'mesh.catalog-full': 'warning',
   'mesh.check-failed': 'warning',
   'mesh.paused': 'warning',
+  'mesh.record-unreadable': 'critical',
   'mesh.restoring': 'warning',
   'notification.failing': 'warning',
   'operation.failed': 'info',

@@ -1,6 +1,8 @@
 /** English templates for the messages of `agent/foundation/access`. */
 export const access = {
   'access.admin-required': 'The action {action} requires the role admin, but "{actor}" is a read-only guest.',
+  'access.record-unreadable':
+    'Shoal cannot read a record that says who may do this, so it is denied. A mesh admin finds the record with: shoal status',
   'access.registry-only':
     'This token is only valid for the registry. Create a token without that scope to use the API.',
   'access.restricted': 'A coding agent may not do this ({what}). Ask a user to do it.',

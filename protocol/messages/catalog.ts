@@ -8,6 +8,10 @@ export const catalog = {
   'catalog.write-too-large':
     'Record {key} would be {sizeBytes} bytes, but the limit is {maxBytes}. Shorten the environment variables, labels or description.',
   'catalog.read-failed': 'The record {key} could not be read from the disk. Try again, or restart the agent.',
+  'catalog.record-unreadable':
+    'This waits for the record {key}, which cannot be read: {cause}. A mesh admin can look at it with: shoal mesh record show {key}',
+  'catalog.record-damaged': 'it is damaged on the disk of this host',
+  'catalog.record-withheld': 'the members cannot read it',
   'catalog.full':
     'Nothing was changed because the catalog has reached its size limit. Delete unused images, or set retention rules for their repositories.',
   'catalog.record-too-large': 'it is too large',

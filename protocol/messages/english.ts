@@ -71,6 +71,7 @@ import { proxy } from './proxy.ts';
 import { pushes } from './pushes.ts';
 import { quotas } from './quotas.ts';
 import { reboots } from './reboots.ts';
+import { records } from './records.ts';
 import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
 import { releaseCommands } from './release-commands.ts';
@@ -187,6 +188,7 @@ export const english = {
   ...pushes,
   ...quotas,
   ...reboots,
+  ...records,
   ...recovery,
   ...registry,
   ...releaseCommands,

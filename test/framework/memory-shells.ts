@@ -55,6 +55,10 @@ export function shellsOfHost() {
   };
   const calls = new ShellCalls(callsOver({ hostId }), shells);
   /** The same shells, through the interface that the API uses. */
-  const platform = new MeshShells(calls, () => seen, new AccessControl({ get: () => undefined, list: () => [] }));
+  const platform = new MeshShells(
+    calls,
+    () => seen,
+    new AccessControl({ get: () => undefined, list: () => [], listReadable: () => [] }),
+  );
   return { shells, engine, open, attach, clock, revoked, events, platform, container: seen };
 }

@@ -42,6 +42,10 @@ export class World implements CatalogView {
       .map((key) => ({ key: key as RecordKey<T>, value: this.get<T>(key) as T }));
   }
 
+  listReadable<T>(prefix: string) {
+    return this.list<T>(prefix);
+  }
+
   context(): DecideContext {
     this.#nowMs = this.#clock?.() ?? this.#nowMs + 1_000;
     return {

@@ -85,6 +85,10 @@ const emptyStackDeploy = (stack: string, isRollback: boolean): CommandOf<'stack.
 /** An in-memory platform. The real decision functions run on an in-memory catalog, and tests supply the hosts and containers. */
 export class FakePlatform implements Platform {
   silences: Platform['silences'] = { list: () => [] };
+  unreadableRecords: Platform['unreadableRecords'] = {
+    get: (key) => ({ key, cause: { detail: 'it is damaged' }, consequence: { detail: 'It is then gone.' } }),
+    delete: async () => {},
+  };
   notifications: Platform['notifications'] = {
     deliveryOf: () => ({ queued: 0 }),
     test: async () => {},
@@ -206,7 +210,7 @@ export class FakePlatform implements Platform {
   backupSchedules: Platform['backupSchedules'] = {
     stacks: () => [],
     of: (stack) => ({
-      ...scheduleOf({ get: () => undefined, list: () => [] }, stack),
+      ...scheduleOf({ get: () => undefined, list: () => [], listReadable: () => [] }, stack),
       drills: [],
       leftOut: [],
       notices: [],

@@ -3,7 +3,7 @@ import { getTemplate, listTemplates } from '../../agent/stacks/templates/find-te
 
 /** Serves the built-in templates. A library can be added, but has no templates. */
 export function fakeTemplates(): TemplatesApi['templates'] {
-  const deps = { records: { get: () => undefined, list: () => [] } };
+  const deps = { records: { get: () => undefined, list: () => [], listReadable: () => [] } };
   const fetched = { commit: 'a'.repeat(40), templates: 1, skippedCount: 0, skipped: [], digest: 'a', packed: 'AAAA' };
   return {
     list: async () => listTemplates(deps),

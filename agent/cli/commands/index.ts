@@ -33,6 +33,7 @@ const commandEntries: readonly Entry[] = [
   [['network'], async () => (await import('./traffic/network.ts')).networkCommands],
   [['cert'], async () => (await import('./traffic/certificate.ts')).certificateCommands],
   [['mesh'], async () => (await import('./foundation/key.ts')).keyCommands],
+  [['mesh'], async () => (await import('./health/record.ts')).recordCommands],
   [['backup'], async () => (await import('./data/backup.ts')).backupCommands],
   [['restore'], async () => (await import('./data/restore.ts')).restoreCommands],
   [['op'], async () => (await import('./foundation/operation.ts')).operationCommands],

@@ -1,12 +1,15 @@
 import type { ApiArgs, ApiItem, ApiResponse, CallRoute, ListRoute } from '../../../protocol/api-client.ts';
+import { exitCodes } from '../../../protocol/errors.ts';
+import { commandOf } from '../../../protocol/health/actions.ts';
 import { namespaceOf } from '../../../protocol/images/image-reference.ts';
 import { withoutUnit } from '../../../protocol/resources/notation.ts';
 import type { Stack, StackPart } from '../../../protocol/schemas/stacks/stack.ts';
 import type { OwnedKind } from '../../../protocol/schemas/tenancy/team.ts';
 import type { Team } from '../../../protocol/schemas/tenancy/team-requests.ts';
 import type { Network } from '../../../protocol/schemas/traffic/network.ts';
-import { hasCode } from '../cli-error.ts';
+import { CliError, hasCode } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
+import { printableLine } from '../view/format.ts';
 
 /** What an export or a prune covers. */
 export type Scope = 'mesh' | { readonly team: string } | { readonly stack: string };
@@ -52,6 +55,10 @@ export class Mesh {
   }
 
   static async read(api: Api, options: MeshOptions): Promise<Mesh> {
+    // Lists leave out what is unreadable. An export would lack it, and a later apply would prune it.
+    const unreadable = (await api.list('listProblems')).find(({ kind }) => kind === 'mesh.record-unreadable');
+    if (unreadable !== undefined)
+      throw new CliError(exitCodes.conflict, printableLine(unreadable.detail), { next: commandOf(unreadable.next) });
     return new Mesh(api, options, await api.call('getMe'), await api.list('listTeams'));
   }
 

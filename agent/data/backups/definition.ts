@@ -7,7 +7,7 @@ import type { DataRef } from '../../../protocol/schemas/data/backups/stored-data
 import { formatBytes } from '../../../protocol/units.ts';
 import { DATA_FORMAT } from '../../../protocol/version.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
-import { overlay } from '../../foundation/catalog/core/overlay.ts';
+import { EMPTY_VIEW, overlay } from '../../foundation/catalog/core/overlay.ts';
 import type { AnyRecordKind, KeyPrefix } from '../../foundation/catalog/core/record-kind.ts';
 import type { StackNames } from '../../foundation/catalog/core/stack-names.ts';
 import { keysUnder } from '../../foundation/catalog/core/values-under.ts';
@@ -40,7 +40,6 @@ import { scheduleRecords } from './schedules/records.ts';
 
 const KEPT_BYTES_MAX = 64 * 1024 ** 2;
 const READ_MS = 10 * 60_000;
-const EMPTY: CatalogView = { get: () => undefined, list: () => [] };
 
 /** The keys of these kinds continue with the stack, and those of `appKinds` then with the app. */
 const appKinds = [appRecords, versionRecords, fileRecords];
@@ -192,9 +191,13 @@ function validated(kinds: readonly AnyRecordKind[], writes: readonly Write[]): W
 
 /** Owners, clusters and settings are those of today, so nothing is read of a stack that another team has now. */
 function withSaved(current: CatalogView, writes: readonly Write[]): CatalogView {
-  const saved = overlay(EMPTY, writes);
+  const saved = overlay(EMPTY_VIEW, writes);
   const viewOf = (key: string) => (savedKinds.some((kind) => kind.owns(key)) ? saved : current);
-  return { get: (key) => viewOf(key).get(key), list: (prefix) => viewOf(prefix).list(prefix) };
+  return {
+    get: (key) => viewOf(key).get(key),
+    list: (prefix) => viewOf(prefix).list(prefix),
+    listReadable: (prefix) => viewOf(prefix).listReadable(prefix),
+  };
 }
 
 /**
@@ -226,5 +229,5 @@ export async function readDefinition(
   }
   const writes = definition ? await places.firstOf(definition, read) : [];
   const view = withLastSucceeded(withSaved(current, writes), stack, (version) => hasImagesOf(images, version));
-  return { ...withSingleServers(view), saved: overlay(EMPTY, writes) };
+  return { ...withSingleServers(view), saved: overlay(EMPTY_VIEW, writes) };
 }

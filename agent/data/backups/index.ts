@@ -1,5 +1,6 @@
 import { IN_MESH } from '../../../protocol/schemas/data/backups/stored-data.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { ifReadable } from '../../foundation/catalog/core/reading.ts';
 import { valuesUnder } from '../../foundation/catalog/core/values-under.ts';
 import { commandCheck, commandHandler, commandPreparation } from '../../foundation/catalog/extension-points.ts';
 import { checkResumed } from '../../foundation/hosts/core/outside-pause.ts';
@@ -45,7 +46,10 @@ export function createBackupsModule(base: BackupsModuleDeps) {
   markLostData(deps);
 
   const list: BackupsApi['backups']['list'] = (filter, viewer) =>
-    listBackupsFor(records, filter, viewer, { meshId, holdersOf: (record) => deps.places.holdersOf(record) });
+    listBackupsFor(records, filter, viewer, {
+      meshId,
+      holdersOf: (record) => ifReadable(() => deps.places.holdersOf(record), []),
+    });
   const adds: Implementations<typeof backupsModule.adds> = {
     backUp: defineBackup(deps),
     problemCheck: lostDataCheck(deps),

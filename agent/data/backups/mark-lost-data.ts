@@ -46,7 +46,10 @@ export function markLostData(deps: BackupsDeps): void {
     async reconcile(_, signal) {
       // The old hosts of a restored mesh have yet to bring their data.
       if (records.get(restoreRecord.key())?.isWaiting) return;
-      const all: Entry[] = [...records.list(meshBackupRecords.prefix()), ...records.list(backupRecords.prefix())];
+      const all: Entry[] = [
+        ...records.listReadable(meshBackupRecords.prefix()),
+        ...records.listReadable(backupRecords.prefix()),
+      ];
       const located = await replication.locate(digestsOf(all));
       const suspects = all.filter(({ value }) => marked(value, (digest) => !located.get(digest)?.holders.length));
       if (suspects.length === 0 || !(await deps.hasSeenAllWrites(signal))) return;

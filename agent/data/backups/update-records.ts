@@ -25,7 +25,9 @@ export function applyDeletions(deps: BackupsDeps): void {
     async reconcile() {
       const isTarget = (name: string) => records.get(targetRecords.key({ name })) !== undefined;
       // Those of a target stay until its prune.
-      const finished = records.list(backupDeletionRecords.prefix()).filter(({ value }) => !isTarget(value.place));
+      const finished = records
+        .listReadable(backupDeletionRecords.prefix())
+        .filter(({ value }) => !isTarget(value.place));
       await unlistWhere(
         deps,
         (place, id) =>
@@ -48,7 +50,7 @@ export function unlistWhere(deps: BackupsDeps, isGone: (place: string, id: strin
         )
       : [];
   };
-  const all = [...records.list(meshBackupRecords.prefix()), ...records.list(backupRecords.prefix())];
+  const all = [...records.listReadable(meshBackupRecords.prefix()), ...records.listReadable(backupRecords.prefix())];
   return storeEach(
     deps,
     all.filter((each) => writesOf(each).length > 0),

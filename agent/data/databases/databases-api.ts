@@ -2,6 +2,7 @@ import { connectionStringOf, databaseEngines, databaseHostOf } from '../../../pr
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Database, DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
+import { readStacks } from '../../foundation/catalog/core/reading.ts';
 import {
   databaseOperationOf,
   fitsContents,
@@ -9,6 +10,7 @@ import {
   readDatabase,
 } from '../../storage/volumes/core/database-owners.ts';
 import { listOldCopies } from '../../storage/volumes/core/old-copies.ts';
+import { databaseRecords } from '../../storage/volumes/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { isListed } from '../../workloads/apps/core/stopped-stacks.ts';
 import { decideLocally } from '../../workloads/apps/local-decisions.ts';
@@ -37,9 +39,11 @@ export function createDatabasesApi(deps: DatabasesDeps): DatabasesApi {
   const readStats = createStatsReader(deps);
   const databases: DatabasesApi['databases'] = {
     list: (stack) =>
-      listDatabases(records, stack)
-        .filter((record) => isListed(records, stack, record))
-        .map((record) => present(deps, record)),
+      readStacks(records, databaseRecords, stack, (each) =>
+        listDatabases(records, each)
+          .filter((record) => isListed(records, stack, record))
+          .map((record) => present(deps, record)),
+      ),
     get(stack, name) {
       const record = readDatabase(records, stack, name);
       return record && present(deps, record);

@@ -13,7 +13,7 @@ import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { covers, databaseKeyOf, storedLinksOf, targetOf } from '../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
 import { runningOperation } from '../../workloads/apps/core/operations.ts';
-import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
+import { isListed } from '../../workloads/apps/core/stopped-stacks.ts';
 import { restartApps } from '../../workloads/secrets/restart-apps.ts';
 import { deployedVersionOf, fullNameOf } from '../databases/core/databases.ts';
 import type { LinksApi } from './api.ts';
@@ -84,7 +84,9 @@ export function createLinks(deps: LinksDeps): LinksApi['links'] {
   return {
     list: (stack) =>
       (stack === undefined
-        ? records.list(linkRecords.prefix()).flatMap(({ value }) => (isInBin(records, value.stack) ? [] : value))
+        ? records
+            .listReadable(linkRecords.prefix())
+            .flatMap(({ value }) => (isListed(records, stack, value) ? value : []))
         : storedLinksOf(records, stack)
       ).map(presentLink),
 

@@ -1,5 +1,6 @@
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -55,7 +56,7 @@ export function runPreviews(deps: PreviewsDeps): void {
       watchRecords(catalog, [ownerRecords], (key) => ifUsed(key.slice(ownerRecords.prefix().length))),
       watchRecords(catalog, [ingressSettingsRecord]),
     ],
-    keys: () => [...catalog.keys(previewRecords.prefix()).flatMap(ifUsed), ...stacks.terms()],
+    keys: () => [...mapReadable(catalog.keys(previewRecords.prefix()), ifUsed), ...stacks.terms()],
     async reconcile(stack, signal) {
       if (!deps.mayAct()) return { requeueAfterMs: WAIT_MS };
       await changePullRequests(deps, stack, (tracked) => ({

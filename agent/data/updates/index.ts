@@ -3,6 +3,7 @@ import { UpdateRequest } from '../../../protocol/schemas/data/update.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
@@ -71,9 +72,9 @@ export function createUpdatesModule(base: UpdatesModuleDeps) {
   watchImages(deps);
   const updates: UpdatesApi['updates'] = {
     stacks: () =>
-      records
-        .list(stackRecords.prefix())
-        .flatMap(({ value: { name } }) => (isDisposable(records, name) || isInBin(records, name) ? [] : name)),
+      mapReadable(records.listReadable(stackRecords.prefix()), ({ value: { name } }) =>
+        isDisposable(records, name) || isInBin(records, name) ? [] : name,
+      ),
     of: (stack) => readStack(records, stack) && describeUpdates(deps, stack),
   };
   const adds: Implementations<typeof updatesModule.adds> = {

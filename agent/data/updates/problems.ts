@@ -86,7 +86,7 @@ const mayHaveProblem = ({ skipped, blocked, images }: UpdateState): boolean =>
 
 /** Finds the digests that have failed their trials, and the stacks whose updates cannot run. Both need an opt-in. */
 export function* findUpdateProblems(deps: UpdatesDeps): Generator<Finding> {
-  for (const { key, value } of deps.records.list(updateStateRecords.prefix())) {
+  for (const { key, value } of deps.records.listReadable(updateStateRecords.prefix())) {
     if (!mayHaveProblem(value)) continue;
     const images = deps.imagesOf(stackIn(key));
     const blocked = findBlocked(images);

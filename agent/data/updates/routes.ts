@@ -4,6 +4,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { StackUpdates, UpdatePolicyChange } from '../../../protocol/schemas/data/update.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import type { CatalogApi } from '../../foundation/catalog/api.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import { run } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import type { UpdatesApi } from './api.ts';
@@ -26,9 +27,10 @@ export const updateRoutes = defineRoutes<UpdatesApi & CatalogApi>('stacks', (api
     handle(request) {
       const { stack: wanted } = request.query;
       if (wanted === undefined)
-        return platform.updates
-          .stacks()
-          .flatMap((stack) => (request.may('read', { type: 'stack', stack }) && platform.updates.of(stack)) || []);
+        return mapReadable(
+          platform.updates.stacks(),
+          (stack) => (request.may('read', { type: 'stack', stack }) && platform.updates.of(stack)) || [],
+        );
       request.authorize('read', { type: 'stack', stack: wanted });
       return [updatesOf(wanted)];
     },

@@ -55,7 +55,7 @@ export function createAdoptionModule(base: AdoptionModuleDeps) {
     adoptions: {
       list: () =>
         records
-          .list(adoptedProjectRecords.prefix())
+          .listReadable(adoptedProjectRecords.prefix())
           .flatMap(({ value }) => (isKept(value) ? value : []))
           .map(({ stack, project, hostId, hostName, createdAt, downtimeMs, containers }) => ({
             stack,

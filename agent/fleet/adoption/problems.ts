@@ -8,7 +8,7 @@ import { adoptionsOn, hasApps, isKept, neededNetworksOf, readAdoptionHost } from
 
 /** Finds old containers that were started again or left stopped, and apps that their neighbours cannot reach. */
 export function* findAdoptionProblems({ records, view }: CheckedState): Generator<Finding> {
-  for (const { value: adoption } of records.list(adoptedProjectRecords.prefix())) {
+  for (const { value: adoption } of records.listReadable(adoptedProjectRecords.prefix())) {
     const { id, stack, hostId, hostName: host, project } = adoption;
     for (const { container, at, ...restart } of readAdoptionHost(records, hostId).restarts)
       if (restart.id === id) {

@@ -20,7 +20,7 @@ export interface BootstrapDeps {
   readonly meshId: MeshId;
   readonly hostId: HostId;
   readonly clock: Pick<Clock, 'nowMs'>;
-  readonly catalog: Pick<Catalog, 'list'>;
+  readonly catalog: Pick<Catalog, 'list' | 'listReadable'>;
   readonly view: Pick<MeshView, 'aliveIds' | 'isBehindNat' | 'apiAddressOf' | 'nameOf'>;
   readonly joinTokens: Pick<TokenIssuer, 'encode'>;
   readonly meshCa: { authority(signal: AbortSignal): Promise<{ readonly certPem: string }> };
@@ -95,7 +95,7 @@ export class Bootstrap {
   }
 
   #tokens(): TokenRecord[] {
-    return this.#deps.catalog.list(tokenRecords.prefix()).map(({ value }) => value);
+    return this.#deps.catalog.listReadable(tokenRecords.prefix()).map(({ value }) => value);
   }
 
   #authenticate(secret: string, isResuming: boolean): TokenRecord {

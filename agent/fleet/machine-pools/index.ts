@@ -72,7 +72,7 @@ export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
   const api: MachinePoolsApi = { withPoolStatus: (pools) => withStatus(deps, pools) };
   const adds: Implementations<typeof machinePoolsModule.adds> = {
     problemCheck: ({ records }) =>
-      records.list(poolStateRecords.prefix()).flatMap(({ key, value: { problems } }) => {
+      records.listReadable(poolStateRecords.prefix()).flatMap(({ key, value: { problems } }) => {
         const pool = key.slice(poolStateRecords.prefix().length);
         const reason = optionalMessage(problems[0]);
         return reason

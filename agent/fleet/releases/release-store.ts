@@ -6,6 +6,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type ReleaseArchive, type ReleaseSignature, releaseLimits } from '../../../protocol/schemas/fleet/release.ts';
 import type { CommandContext } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { skippingView } from '../../foundation/catalog/core/reading.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { PrivateBlobs } from '../../images/blobs/private-blobs.ts';
@@ -37,12 +38,14 @@ export class ReleaseStore {
 
   /** Returns the sizes of the uploaded archives. It is the same map until they change. */
   keptBlobs(): ReadonlyMap<Digest, number> {
-    this.#kept ??= new Map(this.uploaded().map(({ sha256, sizeBytes }) => [digestOf(sha256), sizeBytes]));
+    this.#kept ??= new Map(
+      archivesOf(catalogViewOf(this.#deps.catalog)).map(({ sha256, sizeBytes }) => [digestOf(sha256), sizeBytes]),
+    );
     return this.#kept;
   }
 
   uploaded(): ReleaseArchive[] {
-    return archivesOf(catalogViewOf(this.#deps.catalog));
+    return archivesOf(skippingView(catalogViewOf(this.#deps.catalog)));
   }
 
   pinnedKey(): string | undefined {

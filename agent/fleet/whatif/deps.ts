@@ -25,7 +25,7 @@ export interface WhatIfModuleDeps
   readonly meshId: MeshId;
   readonly registryHost: string | undefined;
   readonly clock: Clock;
-  readonly catalog: Pick<Catalog, 'get' | 'list'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'listReadable'>;
   readonly view: MeshView;
   readonly meshBlobs: { readonly replication: Pick<Replication, 'locate'> };
   /** Lists the apps that a stack's app names in `depends_on`. */

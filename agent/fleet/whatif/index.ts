@@ -74,7 +74,7 @@ async function predict(deps: WhatIfDeps, query: WhatIfQuery) {
     volumes,
     names,
     dependents: await readDependents(deps, workloads, pace),
-    hasBackupTarget: records.list(targetRecords.prefix()).length > 0,
+    hasBackupTarget: records.listReadable(targetRecords.prefix()).length > 0,
     registryHost,
   });
   const losses = [];

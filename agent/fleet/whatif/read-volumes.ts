@@ -20,7 +20,7 @@ const LOCATED_BACKUPS = 2;
 /** Returns the latest backups of each volume in the mesh and off-site, by `stack/name`. */
 async function readArchives({ records, meshBlobs, meshId }: WhatIfDeps, pace: Pace): Promise<Map<string, Copy[]>> {
   const all = [];
-  for (const { value } of records.list(backupRecords.prefix())) {
+  for (const { value } of records.listReadable(backupRecords.prefix())) {
     const { takenAt, volumes, cause } = value;
     for (const { stack, name, refs } of value.meshId === meshId && cause !== 'upload' ? volumes : [])
       for (const ref of refs) all.push({ key: `${stack}/${name}`, takenAt, ref });
@@ -46,7 +46,7 @@ export async function readVolumes(deps: WhatIfDeps, pace: Pace): Promise<Map<str
   const { records, clock } = deps;
   const archives = await readArchives(deps, pace);
   const volumes = new Map<string, LocalVolume>();
-  for (const [stack, own] of Map.groupBy(records.list(volumeRecords.prefix()), ({ value }) => value.stack)) {
+  for (const [stack, own] of Map.groupBy(records.listReadable(volumeRecords.prefix()), ({ value }) => value.stack)) {
     if (isInBin(records, stack)) continue;
     const sets = standbySetsOf(records, stack);
     const globals = workloadsOf(records, stack).filter(({ app }) => app.mode === 'global');

@@ -98,7 +98,7 @@ export async function readWorkloads(deps: WhatIfDeps, pace: Pace): Promise<Workl
   const conditions = deps.view.conditions();
   const workloads: Workload[] = [];
   const byStack = new Map<string, Relations>();
-  for (const { value: app } of deps.records.list(appRecords.prefix())) {
+  for (const { value: app } of deps.records.listReadable(appRecords.prefix())) {
     // A one-off job has only runs, which are never moved.
     if (app.state !== 'active' || app.mode === 'job') continue;
     const relations = byStack.get(app.stack) ?? relationsOf(deps.records, app.stack);
@@ -120,7 +120,7 @@ export async function readDependents(deps: WhatIfDeps, workloads: readonly Workl
   const add = (app: string, needed: string) => {
     if (running.has(app)) dependents.set(needed, [...(dependents.get(needed) ?? []), app]);
   };
-  for (const { value: link } of records.list(linkRecords.prefix())) {
+  for (const { value: link } of records.listReadable(linkRecords.prefix())) {
     if (brokenRuleOf(records, link) !== undefined) continue;
     for (const { stack, name } of appsOf(records, link)) add(`${stack}/${name}`, databaseKeyOf(link));
     await pace();

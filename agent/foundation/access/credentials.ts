@@ -4,6 +4,7 @@ import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { AccessTokenRecord } from '../../../protocol/schemas/foundation/user.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
+import { ifReadable } from '../catalog/core/reading.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import { hashOf, unverifiedIssueTimeMs } from './api-token.ts';
@@ -21,7 +22,7 @@ const WAITING_MAX = 128;
 export type Holder = Pick<Actor, 'id' | 'revision'>;
 
 export interface CredentialsDeps {
-  readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'listReadable' | 'record'>;
   readonly clock: Clock;
   readonly mesh: Pick<MeshServices['mesh'], 'mayLackDeletions'>;
   /** Is told about each token that has authenticated a request, or that would have if it had not expired. */
@@ -67,8 +68,10 @@ export class Credentials {
   /** Returns what the catalog says about a token. That does not count as a use. */
   lookUp(token: string): Actor | undefined {
     const { catalog, clock } = this.#deps;
-    const record = this.#recordOf(token);
-    return record && tokenActor(catalogViewOf(catalog), record, clock.nowMs());
+    return ifReadable(() => {
+      const record = this.#recordOf(token);
+      return record && tokenActor(catalogViewOf(catalog), record, clock.nowMs());
+    }, undefined);
   }
 
   /** Only hashes are compared, so the timing reveals nothing about a secret. */
@@ -107,11 +110,15 @@ export class Credentials {
   }
 
   /**
-   * Checks whether a token or SSH key was revoked or has expired. Returns false on a member that has not received the token yet.
+   * Checks whether a token or SSH key was revoked, has expired or is unreadable. Returns false on a member that has not received the token yet.
    *
    * @param isEnough checks the current permissions of a user or robot.
    */
   isRevoked(holder: Holder, isEnough = (_current: Actor) => true): boolean {
+    return ifReadable(() => this.#isRevoked(holder, isEnough), true);
+  }
+
+  #isRevoked(holder: Holder, isEnough: (current: Actor) => boolean): boolean {
     const { catalog, clock } = this.#deps;
     const keyId = sshKeyIdOf(holder);
     if (keyId !== undefined) {

@@ -1,5 +1,6 @@
 import type { AccessTokenRecord } from '../../../protocol/schemas/foundation/user.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import { ifReadable } from '../catalog/core/reading.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
@@ -36,6 +37,6 @@ export function recordTokenUses({ catalog, clock, log }: TokenUseDeps): (token: 
 
   return (token) => {
     const canWrite = !writing.has(token.id) && clock.monotonicMs() >= retryAtMs;
-    if (canWrite && isFirstLateUse(records, token, clock.nowMs())) void store(token.id);
+    if (canWrite && ifReadable(() => isFirstLateUse(records, token, clock.nowMs()), false)) void store(token.id);
   };
 }

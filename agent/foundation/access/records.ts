@@ -120,6 +120,15 @@ export const memberRecords = defineRecordKind({
   schema: MemberRecord,
   path: (hostId: HostId) => hostId,
   idOf: (member) => [member.hostId as HostId] as const,
+  // A host that cannot be shown to be a member is a worker of a team that cannot exist.
+  standIn: ({ id, hasWritten }) => ({
+    hostId: id,
+    name: `host-${id.slice(-8).toLowerCase()}`,
+    addresses: [],
+    joinedAt: new Date(0).toISOString(),
+    joinedWith: '',
+    ...(!hasWritten(id) && { worker: { team: 'unknown:' } }),
+  }),
   topics: ['members'],
   isDroppedByRestore: true,
 });

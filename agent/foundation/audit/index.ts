@@ -1,10 +1,11 @@
 import { errors } from '../../../protocol/errors.ts';
-import { auditSettings } from '../../../protocol/schemas/foundation/audit.ts';
+import { auditSettings, RETENTION_DAYS_MAX } from '../../../protocol/schemas/foundation/audit.ts';
 import type { Search } from '../../../protocol/schemas/foundation/audit-calls.ts';
 import type { AccessServices } from '../access/index.ts';
 import { teamRecords } from '../access/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
+import { ifReadable } from '../catalog/core/reading.ts';
 import { readSetting } from '../catalog/core/resource-records.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
@@ -46,7 +47,8 @@ export function createAuditModule(base: AuditModuleDeps) {
   const deps = {
     ...base,
     segments,
-    retentionDays: () => readSetting(catalogViewOf(catalog), auditSettings).retentionDays,
+    retentionDays: () =>
+      ifReadable(() => readSetting(catalogViewOf(catalog), auditSettings).retentionDays, RETENTION_DAYS_MAX),
   };
   const replicator = new SegmentReplicator(deps);
   const audit = new AuditLog({

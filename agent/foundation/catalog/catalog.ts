@@ -1,6 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
+import type { Reading, Unreadable } from './core/reading.ts';
 import type { KeyPrefix, RecordKey } from './core/record-kind.ts';
 import type { StackNames } from './core/stack-names.ts';
 import type { CatalogView, Write } from './core/verdict.ts';
@@ -21,10 +22,16 @@ export interface Trace {
 
 /** This member's copy of the desired state. Reads are local and synchronous. Writes go through the record's steward. */
 export interface Catalog {
+  read<T>(key: RecordKey<T>): Reading<Stored<T>>;
+  /** Returns undefined only if the record is absent. @throws UnreadableRecordError */
   get<T>(key: RecordKey<T>): Stored<T> | undefined;
-  /** Returns the records under a prefix, sorted by key. */
+  /** Returns all records under a prefix, sorted by key. @throws UnreadableRecordError */
   list<T>(prefix: KeyPrefix<T>): readonly Stored<T>[];
-  /** Returns the sorted keys under a prefix without reading their values, which may be on disk. */
+  /** Leaves out the unreadable records. Never conclude from it that something is unused, free or allowed. */
+  listReadable<T>(prefix: KeyPrefix<T>): readonly Stored<T>[];
+  /** Returns the unreadable records of known kinds, sorted by key. A large catalog is searched over several calls. */
+  unreadable(): readonly Unreadable[];
+  /** Returns the sorted keys under a prefix, also of unreadable records, without reading their values, which may be on disk. */
   keys(prefix: KeyPrefix<unknown>): readonly string[];
   /** Returns the running operations, oldest first, without reading the finished ones. */
   runningOperations(): readonly OperationRecord[];
@@ -39,7 +46,7 @@ export interface Catalog {
    * trace of the record does, such as a container that a host has created for an app.
    */
   isDeleted(key: string, trace: Trace): boolean;
-  /** Validates writes and turns them into timestamped records. Nothing changes until they are committed. */
+  /** Validates writes and turns them into timestamped records. Nothing changes until they are committed. @throws UnreadableRecordError */
   draft(writes: readonly Write[]): readonly CatalogRecord[];
   /** Merges the records, syncs them to disk and gossips them. Resolves when they are on this member's disk. */
   commit(records: readonly CatalogRecord[]): Promise<void>;
@@ -48,12 +55,13 @@ export interface Catalog {
 
 /** Presents a catalog in the form that pure decisions read. */
 export const catalogViewOf = (
-  catalog: Pick<Catalog, 'get' | 'list'> &
+  catalog: Pick<Catalog, 'get' | 'list' | 'listReadable'> &
     Pick<CatalogView, 'keys' | 'runningOperations'> &
     Partial<Pick<Catalog, 'stackNames'>>,
 ): CatalogView => ({
   get: (key) => catalog.get(key)?.value,
   list: (prefix) => catalog.list(prefix),
+  listReadable: (prefix) => catalog.listReadable(prefix),
   keys: catalog.keys?.bind(catalog),
   stackIdOf: (name) => catalog.stackNames?.idOf(name) ?? name,
   runningOperations: catalog.runningOperations?.bind(catalog),

@@ -42,7 +42,7 @@ const relayCall = defineCall('command.relay', { ...bodies, timeoutMs: commandCal
 
 export interface CommandServiceDeps {
   readonly calls: Calls;
-  readonly catalog: Pick<Catalog, 'get' | 'list' | 'record' | 'commit'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'listReadable' | 'record' | 'commit'>;
   readonly commandTable: CommandTable;
   readonly view: { aliveIds(): readonly HostId[]; stewardOf(key: string): HostId | undefined };
   readonly steward: Pick<Steward, 'execute'>;

@@ -129,8 +129,8 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
       ),
       counter(
         'shoal_catalog_unreadable_total',
-        'Catalog records ignored because their value is invalid',
-        () => catalog.unreadable,
+        'Catalog records that were found to be unreadable',
+        () => catalog.unreadableTotal,
       ),
     ],
     stop: () => watchers.stop(),

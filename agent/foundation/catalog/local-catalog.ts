@@ -1,13 +1,12 @@
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import { isName } from '../../../protocol/foundation/names.ts';
-import { limits } from '../../../protocol/limits.ts';
-import { formatMessage, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
+import { type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
 import type { Log } from '../lib/log.ts';
 import { fullness } from '../mesh/core/records/capacity.ts';
-import { type CatalogState, getRecord, observeFootprints } from '../mesh/core/records/catalog.ts';
+import { type CatalogState, getRecord, observeFootprints, storedKeysUnder } from '../mesh/core/records/catalog.ts';
 import { draft } from '../mesh/core/records/draft.ts';
 import { type Footprint, type FootprintChange, footprintChange } from '../mesh/core/records/footprint.ts';
 import { parseHistoryKey } from '../mesh/core/records/keys.ts';
@@ -16,15 +15,17 @@ import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
 import { type Catalog, catalogViewOf, type Stored, type Trace } from './catalog.ts';
 import { deletedKey } from './core/deleted-records.ts';
-import { affectsDeletedStacks, DELETED_STACK_PREFIX, withDeletedStacks } from './core/deleted-stacks.ts';
+import { affectsDeletedStacks, DELETED_STACK_PREFIX, firstFreeName, withDeletedStacks } from './core/deleted-stacks.ts';
+import { type Reading, UNREADABLE_MARK, type Unreadable, UnreadableRecordError } from './core/reading.ts';
 import { type AnyRecordKind, historyOf, type KeyPrefix, type RecordKey } from './core/record-kind.ts';
 import { stackFieldsOf } from './core/stack-fields.ts';
-import { latestNameOf, STACK_PREFIX } from './core/stack-id.ts';
+import { firstNameOf, latestNameOf, STACK_PREFIX } from './core/stack-id.ts';
 import { StackNames } from './core/stack-names.ts';
 import type { Write } from './core/verdict.ts';
 import { RecordIndex } from './record-index.ts';
 import { createRecordValidator, type RecordValidator } from './record-validator.ts';
 import { operationRecords } from './records.ts';
+import { UnreadableKeys } from './unreadable-keys.ts';
 
 export interface LocalCatalogDeps {
   readonly mesh: Pick<MeshService, 'state' | 'commit'>;
@@ -41,14 +42,16 @@ export interface LocalCatalogDeps {
 /** From this fullness on, deleted values are not kept, so that deleting frees capacity. */
 const KEEP_DELETED_BELOW = 0.8;
 
-/** Caches the parsed value of each record version, so it is validated only once. `undefined` marks an invalid value. */
-type Values = WeakMap<CatalogRecord, Stored<unknown> | undefined>;
+const ABSENT = { state: 'absent' } as const;
+
+/** Caches the result of reading each record version, so it is validated only once. */
+type Values = WeakMap<CatalogRecord, Stored<unknown> | Unreadable>;
 /** The cache for as long as no stack has been renamed. The members of a simulation share it. */
 const plainValues: Values = new WeakMap();
 
 /**
  * This member's catalog. It reads locally and commits through the mesh. Any member, running any agent version, may have written
- * a value, so each is validated. An invalid record is still stored and replicated, but reads treat it as absent.
+ * a value, so each is validated. An invalid record is still stored and replicated, and is unreadable: see `core/reading.ts`.
  */
 export class LocalCatalog implements Catalog {
   readonly #deps: LocalCatalogDeps;
@@ -56,8 +59,7 @@ export class LocalCatalog implements Catalog {
   readonly #validate: RecordValidator;
   /** The deleted value for each tombstone drafted here. It spreads by gossip, because it may be too large for a command's response. */
   readonly #deletedValues = new WeakMap<CatalogRecord, readonly CatalogRecord[]>();
-  /** The timestamps of the invalid records that were reported, by key. */
-  readonly #invalid = new Map<string, string>();
+  readonly #unreadable: UnreadableKeys;
   /** The name in each stack's record, by ID. */
   readonly #stacks = new Map<string, string>();
   readonly #running = new RecordIndex(this, operationRecords.prefix(), ({ state }) =>
@@ -65,22 +67,26 @@ export class LocalCatalog implements Catalog {
   );
   #stackNames: StackNames;
   #values = plainValues;
-  #unreadable = 0;
 
   constructor(deps: LocalCatalogDeps) {
     this.#deps = deps;
     this.#validate = createRecordValidator(deps.recordKinds);
     this.#stackNames = new StackNames(deps.recordKinds);
-    this.#readStacks([STACK_PREFIX, DELETED_STACK_PREFIX].flatMap((prefix) => this.#state.index.scan(prefix)));
+    this.#unreadable = new UnreadableKeys({
+      log: deps.log,
+      allKeys: () => [...this.#state.damaged, ...this.#state.index.all()],
+      check: (storedKey) => this.#check(storedKey),
+    });
+    this.#readStacks([STACK_PREFIX, DELETED_STACK_PREFIX].flatMap((prefix) => storedKeysUnder(this.#state, prefix)));
   }
 
   get stackNames(): StackNames {
     return this.#stackNames;
   }
 
-  /** The number of invalid record versions read since the agent started. */
-  get unreadable(): number {
-    return this.#unreadable;
+  /** The number of times that a record was found to be unreadable since the agent started. */
+  get unreadableTotal(): number {
+    return this.#unreadable.total;
   }
 
   /** The number of records, including tombstones and conflict history. At most `limits.catalogRecords`. */
@@ -88,18 +94,38 @@ export class LocalCatalog implements Catalog {
     return this.#state.records.size;
   }
 
+  read<T>(key: RecordKey<T>): Reading<Stored<T>> {
+    const found = this.#find(key);
+    if (found === undefined) return ABSENT;
+    return 'state' in found ? found : { state: 'present', value: found };
+  }
+
   get<T>(key: RecordKey<T>): Stored<T> | undefined {
-    const record = getRecord(this.#state, this.#stackNames.keyById(key)) ?? this.record(key);
-    return record === undefined || record.deleted ? undefined : this.#stored(record);
+    const found = this.#find(key);
+    if (found === undefined || !('state' in found)) return found;
+    const standIn = this.#standInAt(key);
+    if (standIn === undefined) throw new UnreadableRecordError(found);
+    return standIn;
   }
 
   list<T>(prefix: KeyPrefix<T>): readonly Stored<T>[] {
     return this.keys(prefix).flatMap((key) => this.get(key as RecordKey<T>) ?? []);
   }
 
+  listReadable<T>(prefix: KeyPrefix<T>): readonly Stored<T>[] {
+    return this.keys(prefix).flatMap((key) => {
+      const found = this.#find(key as RecordKey<T>);
+      return (found !== undefined && 'state' in found ? this.#standInAt(key as RecordKey<T>) : found) ?? [];
+    });
+  }
+
+  unreadable(): readonly Unreadable[] {
+    return this.#unreadable.list();
+  }
+
   keys(prefix: KeyPrefix<unknown>): readonly string[] {
     const names = this.#stackNames;
-    const keys = this.#state.index.scan(names.keyById(prefix));
+    const keys = storedKeysUnder(this.#state, names.keyById(prefix));
     return names.isEmpty ? keys : keys.flatMap((key) => names.keyByName(key) ?? []).sort();
   }
 
@@ -163,10 +189,14 @@ export class LocalCatalog implements Catalog {
   }
 
   draft(requested: readonly Write[]): readonly CatalogRecord[] {
-    const writes = [...requested, ...(this.#deps.extraWrites?.(requested) ?? [])];
-    for (const { key, value } of writes) {
-      // This throws if the previous version, which becomes an ancestor, cannot be read.
+    // Modules cannot tell what belongs to an unreadable record, and must not keep it from being deleted.
+    const extended = requested.filter(({ value, replacesUnreadable }) => value !== undefined || !replacesUnreadable);
+    const writes = [...requested, ...(this.#deps.extraWrites?.(extended) ?? [])];
+    for (const { key, value, replacesUnreadable } of writes) {
+      // This throws if the disk cannot deliver the previous version, which becomes an ancestor.
       this.record(key);
+      const unreadable = replacesUnreadable ? undefined : this.#check(this.#stackNames.keyById(key));
+      if (unreadable !== undefined) throw new UnreadableRecordError(unreadable);
       const violation = value === undefined ? undefined : this.#violationOf(key, value);
       if (violation !== undefined) throw unstorable('invalid-request', key, violation);
     }
@@ -191,8 +221,8 @@ export class LocalCatalog implements Catalog {
       const { hlc } = tombstone;
       const original = this.#stackNames.keyByName(tombstone.key) ?? tombstone.key;
       const key = deletedKey({ key: original, hlc });
-      const stored = recordKinds.some((kind) => kind.owns(key)) ? this.get(original as RecordKey<object>) : undefined;
-      return stored === undefined ? [] : { tombstone, key, value: stored.value };
+      const reading = recordKinds.some((kind) => kind.owns(key)) ? this.read(original as RecordKey<object>) : ABSENT;
+      return reading.state === 'present' ? { tombstone, key, value: reading.value.value } : [];
     });
     if (copies.length === 0 || this.fullness() >= KEEP_DELETED_BELOW || canKeepDeleted?.(copies) === false) return;
     for (const { tombstone, ...copy } of copies) {
@@ -221,6 +251,7 @@ export class LocalCatalog implements Catalog {
   /** Notifies the change handlers that the mesh merged new versions of these raw keys. Returns the keys that they were given. */
   changed(storedKeys: readonly string[]): readonly string[] {
     const before = this.#stackNames;
+    this.#unreadable.changed(storedKeys);
     this.#readStacks(storedKeys);
     const after = this.#stackNames;
     const keys = before === after && after.isEmpty ? storedKeys : this.#affectedKeys(storedKeys, before, after);
@@ -253,7 +284,8 @@ export class LocalCatalog implements Catalog {
       const keys = [key, ...this.#state.index.scan(historyOf(key as RecordKey<unknown>))];
       const [stack, ...lost] = keys.map(read);
       const wanted = latestNameOf(stack, lost);
-      const name = stack.id === id && typeof wanted === 'string' && isName(wanted) ? wanted : undefined;
+      const isNamed = stack.id === id && typeof wanted === 'string' && isName(wanted);
+      const name = isNamed ? wanted : this.#nameOfUnreadableStack(id);
       hasChanged ||= name !== this.#stacks.get(id);
       if (name === undefined) this.#stacks.delete(id);
       else this.#stacks.set(id, name);
@@ -265,34 +297,70 @@ export class LocalCatalog implements Catalog {
     this.#values = names.isEmpty ? plainValues : new WeakMap();
   }
 
+  /** A stack whose record does not say its name keeps the one that it had, so that its other records stay where they were. */
+  #nameOfUnreadableStack(id: string): string | undefined {
+    const key = STACK_PREFIX + id;
+    if (getRecord(this.#state, key) === undefined && !this.#state.damaged.has(key)) return undefined;
+    const taken = new Set(this.#stacks.values());
+    return this.#stacks.get(id) ?? firstFreeName(id, firstNameOf(id), (name) => taken.has(name));
+  }
+
   get #state(): CatalogState {
     return this.#deps.mesh.state.catalog;
   }
 
-  #stored<T>(record: CatalogRecord): Stored<T> | undefined {
-    const values = this.#values;
-    if (values.has(record)) return values.get(record) as Stored<T> | undefined;
-    const key = this.#stackNames.keyByName(record.key);
-    const value = key === undefined ? undefined : this.#read(key, record);
-    const stored = value && { key: key as RecordKey<T>, value: value as T, revision: record.hlc };
-    // A record from the disk is a new object on every read, so caching it would only delay its garbage collection.
-    if (!this.#state.records.isInMemory(record.key)) return stored;
-    // A copy, for the reason given in `loadRecord`.
-    values.set(record, stored && { ...stored });
-    return this.#stored(record);
+  #find<T>(key: RecordKey<T>): Stored<T> | Unreadable | undefined {
+    const storedKey = this.#stackNames.keyById(key);
+    const record = getRecord(this.#state, storedKey) ?? this.#recordAt(storedKey);
+    if (record === undefined) return this.#damageAt(storedKey);
+    if (record.deleted) return undefined;
+    const found = this.#cached(record) as Stored<T> | Unreadable | undefined;
+    if (found !== undefined && 'state' in found) this.#unreadable.note(storedKey, found);
+    return found;
   }
 
-  #read(key: string, record: CatalogRecord): object | undefined {
+  #cached(record: CatalogRecord): Stored<unknown> | Unreadable | undefined {
+    const known = this.#values.get(record);
+    if (known !== undefined) return known;
+    const parsed = this.#parse(record);
+    // A record from the disk is a new object on every read, so caching it would only delay its garbage collection.
+    if (parsed === undefined || !this.#state.records.isInMemory(record.key)) return parsed;
+    // A copy, for the reason given in `loadRecord`.
+    this.#values.set(record, { ...parsed });
+    return this.#values.get(record);
+  }
+
+  /** Returns undefined for what a deleted stack has left behind, if its name now leads to another stack. */
+  #parse(record: CatalogRecord): Stored<unknown> | Unreadable | undefined {
+    const key = this.#stackNames.keyByName(record.key) as RecordKey<unknown> | undefined;
+    if (key === undefined) return undefined;
+    if (record.value === UNREADABLE_MARK) return { state: 'unreadable', key, cause: msg('catalog.record-withheld') };
     const value = this.#stackNames.valueOf(record);
-    const violation = this.#validate(key, value);
-    if (violation !== undefined && this.#invalid.get(record.key) !== record.hlc) {
-      if (this.#invalid.size >= limits.catalogRecords) this.#invalid.clear();
-      this.#invalid.set(record.key, record.hlc);
-      this.#unreadable += 1;
-      this.#deps.log.warn({ key: record.key, author: record.author }, 'ignoring an invalid catalog record');
-      this.#deps.log.debug({ key: record.key, reason: formatMessage(violation) }, 'catalog record failed validation');
-    }
-    return violation === undefined ? value : undefined;
+    const cause = this.#validate(key, value);
+    return cause === undefined ? { key, value, revision: record.hlc } : { state: 'unreadable', key, cause };
+  }
+
+  #standInAt<T>(key: RecordKey<T>): Stored<T> | undefined {
+    const value = this.#deps.recordKinds
+      .find((kind) => kind.standIn !== undefined && kind.owns(key))
+      ?.standIn?.({
+        id: key.slice(key.lastIndexOf('/') + 1),
+        hasWritten: (hostId) => Iterator.from(this.#state.records.allLive()).some(({ author }) => author === hostId),
+      });
+    return value === undefined ? undefined : { key, value: value as T, revision: this.record(key)?.hlc ?? '' };
+  }
+
+  #damageAt(storedKey: string): Unreadable | undefined {
+    const key = this.#state.damaged.has(storedKey) ? this.#stackNames.keyByName(storedKey) : undefined;
+    return key === undefined ? undefined : { state: 'unreadable', key, cause: msg('catalog.record-damaged') };
+  }
+
+  /** Reads a record without caching its value. A kind that only a newer member knows is not this member's to judge. */
+  #check(storedKey: string): Unreadable | undefined {
+    if (this.#stackNames.schemaOf(storedKey) === undefined) return undefined;
+    const record = getRecord(this.#state, storedKey);
+    const found = record === undefined ? this.#damageAt(storedKey) : (this.#values.get(record) ?? this.#parse(record));
+    return found !== undefined && 'state' in found ? found : undefined;
   }
 }
 

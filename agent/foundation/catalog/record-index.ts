@@ -1,13 +1,18 @@
 import type { Catalog, Stored } from './catalog.ts';
+import { type Unreadable, UnreadableRecordError } from './core/reading.ts';
 import type { KeyPrefix, RecordKey } from './core/record-kind.ts';
 
-/** A secondary index of the records under a prefix. It is built by its first read, and then reads only the records that change. */
+/**
+ * A secondary index of the records under a prefix. It is built by its first read, and then reads only the records that change.
+ * An unreadable record has no terms: call `requireAll` before you conclude that a term is unused.
+ */
 export class RecordIndex<T> {
-  readonly #catalog: Pick<Catalog, 'get' | 'keys'>;
+  readonly #catalog: Pick<Catalog, 'read' | 'keys'>;
   readonly #prefix: KeyPrefix<T>;
   readonly #termsOf: (value: T) => readonly string[];
   readonly #keysByTerm = new Map<string, Set<RecordKey<T>>>();
   readonly #termsByKey = new Map<string, readonly string[]>();
+  readonly #unreadable = new Map<string, Unreadable>();
   /** Undefined until the first read. */
   #stale: Set<string> | undefined;
 
@@ -17,7 +22,7 @@ export class RecordIndex<T> {
    * @param termsOf returns what a record is found by. It must depend only on the value, and accept every value of the schema.
    */
   constructor(
-    catalog: Pick<Catalog, 'get' | 'keys' | 'onChange'>,
+    catalog: Pick<Catalog, 'read' | 'keys' | 'onChange'>,
     prefix: KeyPrefix<T>,
     termsOf: (value: T) => readonly string[],
   ) {
@@ -32,7 +37,17 @@ export class RecordIndex<T> {
   /** Returns the records that have a term, sorted by key. */
   get(term: string): Stored<T>[] {
     this.#refresh();
-    return [...(this.#keysByTerm.get(term) ?? [])].sort().flatMap((key) => this.#catalog.get(key) ?? []);
+    return [...(this.#keysByTerm.get(term) ?? [])].sort().flatMap((key) => {
+      const reading = this.#catalog.read(key);
+      return reading.state === 'present' ? reading.value : [];
+    });
+  }
+
+  /** @throws UnreadableRecordError unless the index has every record under a prefix */
+  requireAll(prefix = this.#prefix): void {
+    this.#refresh();
+    const first = this.#unreadable.values().find(({ key }) => key.startsWith(prefix));
+    if (first !== undefined) throw new UnreadableRecordError(first);
   }
 
   /** Returns every term that some record has. */
@@ -44,8 +59,10 @@ export class RecordIndex<T> {
   #refresh(): void {
     this.#stale ??= new Set(this.#catalog.keys(this.#prefix));
     for (const key of this.#stale as Set<RecordKey<T>>) {
-      const stored = this.#catalog.get(key);
-      const terms = stored === undefined ? [] : this.#termsOf(stored.value);
+      const reading = this.#catalog.read(key);
+      const terms = reading.state === 'present' ? this.#termsOf(reading.value.value) : [];
+      if (reading.state === 'unreadable') this.#unreadable.set(key, reading);
+      else this.#unreadable.delete(key);
       for (const term of this.#termsByKey.get(key) ?? []) {
         const keys = this.#keysByTerm.get(term);
         if (keys?.delete(key) && keys.size === 0) this.#keysByTerm.delete(term);

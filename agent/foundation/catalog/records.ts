@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import type { OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import { OperationRecord, OperationState } from '../../../protocol/schemas/foundation/operation.ts';
 import { hashHex } from '../lib/core/hash.ts';
 import { defineRecordKind } from './core/record-kind.ts';
 
@@ -52,6 +52,10 @@ export const retrySlotRecords = defineRecordKind({
   retention: { maxAgeMs: limits.retryMs },
 });
 
+/** An unreadable operation may have any state, and must not expire. */
+const hasEnded = (state: unknown): boolean =>
+  state !== 'running' && OperationState.anyOf.some((each) => each.const === state);
+
 /** Long-running work that a command started. */
 export const operationRecords = defineRecordKind({
   name: 'operations',
@@ -68,7 +72,7 @@ export const operationRecords = defineRecordKind({
     finished: {
       maxAgeMs: limits.operationRetentionMs,
       finishedAtMs: ({ state, finishedAt }: Partial<OperationRecord>) =>
-        state === 'running' ? undefined : Date.parse(String(finishedAt)) || 0,
+        hasEnded(state) ? Date.parse(String(finishedAt)) || 0 : undefined,
     },
   },
 });

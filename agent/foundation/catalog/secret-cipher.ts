@@ -3,6 +3,7 @@ import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Emitter } from '../lib/emitter.ts';
+import { type Unreadable, UnreadableRecordError } from './core/reading.ts';
 
 const ALGORITHM = 'aes-256-gcm';
 const NONCE_BYTES = 12;
@@ -41,6 +42,8 @@ export class SecretCipher {
   readonly firstKey: Uint8Array | undefined;
   /** The key for new values. While this host lacks it, encryption fails instead of using an older key. */
   currentId: string;
+  /** While the record of a key is unreadable, that key may be the current one, so nothing is encrypted or derived. */
+  unreadableKey: Unreadable | undefined;
   readonly #keys = new Map<string, Uint8Array>();
 
   /** @param firstKey 32 bytes, or undefined on a host that did not receive a key */
@@ -89,7 +92,7 @@ export class SecretCipher {
 
   /** Derives a key in hex from the current mesh key, so a rotation changes it. Undefined while this host lacks that key. */
   derive(purpose: string): string | undefined {
-    const key = this.#keys.get(this.currentId);
+    const key = this.unreadableKey ? undefined : this.#keys.get(this.currentId);
     return key && Buffer.from(hkdfSync('sha256', key, '', purpose, MESH_KEY_BYTES)).toString('hex');
   }
 
@@ -108,6 +111,7 @@ export class SecretCipher {
   }
 
   #wrap(dataKey: Uint8Array): string {
+    if (this.unreadableKey !== undefined) throw new UnreadableRecordError(this.unreadableKey);
     const cipher = createCipheriv(WRAP_ALGORITHM, this.#requireKey(this.currentId), WRAP_IV);
     return `enc1${this.currentId}${Buffer.concat([cipher.update(dataKey), cipher.final()]).toString('hex')}`;
   }

@@ -26,7 +26,7 @@ export function createEventsModule(deps: EventsModuleDeps) {
   const api: EventsApi = {
     events: (filter = {}) =>
       eventKinds
-        .flatMap((kind) => deps.catalog.list(kind.prefix()))
+        .flatMap((kind) => deps.catalog.listReadable(kind.prefix()))
         .map(({ value }) => value)
         .filter(matchesEvent(filter))
         // Workers, and writes that go with a change, can still store such an event.

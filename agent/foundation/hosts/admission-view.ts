@@ -2,6 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { HostIntent } from '../../../protocol/schemas/foundation/host.ts';
 import type { WorkerAssignment } from '../../../protocol/schemas/foundation/worker.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import type { RecordKey } from '../catalog/core/record-kind.ts';
 import { type HostAbilities, MEMBER_ABILITIES, WORKER_ABILITIES } from './core/host-abilities.ts';
 import { type AppFilter, appsRunBy } from './core/worker-rules.ts';
 import { assignmentRecords, evictionRecords, hostIntentRecords, memberRecords } from './records.ts';
@@ -53,6 +54,12 @@ export class AdmissionView {
     return this.abilitiesOf(hostId).canRunDataTasks ? hostId : standIn;
   }
 
+  /** Checks whether the records that say what a host may run are readable. Otherwise it gets no new replica, and keeps those it has. */
+  hasReadableRules(hostId: HostId): boolean {
+    const keys: RecordKey<unknown>[] = [memberRecords.key(hostId), hostIntentRecords.key(hostId)];
+    return keys.every((key) => this.#catalog.read(key).state !== 'unreadable');
+  }
+
   /** Returns the labels, cordon and drain that operators have set for a host. */
   intentOf(hostId: HostId): HostIntent | undefined {
     return this.#catalog.get(hostIntentRecords.key(hostId))?.value;
@@ -65,6 +72,6 @@ export class AdmissionView {
 
   /** Returns the replicas that stewards have awarded to a worker. */
   assignmentsOn(hostId: HostId): readonly WorkerAssignment[] {
-    return this.#catalog.list(assignmentRecords.prefix(hostId)).map(({ value }) => value);
+    return this.#catalog.listReadable(assignmentRecords.prefix(hostId)).map(({ value }) => value);
   }
 }

@@ -7,6 +7,7 @@ import type { Member } from '../../../protocol/schemas/foundation/host.ts';
 import type { MemberRecord } from '../../../protocol/schemas/foundation/member.ts';
 import { revisioned } from '../catalog/api.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import { ifReadable } from '../catalog/core/reading.ts';
 import type { WithExtensions } from '../lib/extensions.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import type { HostsApi } from './api.ts';
@@ -37,7 +38,7 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
   const { hostId, name, meshId, agentVersion, catalog, mesh, view } = deps;
   const readiness = new Readiness(deps);
   const pauseFields = () => {
-    const pause = outsidePauseOf(catalogViewOf(catalog));
+    const pause = ifReadable(() => outsidePauseOf(catalogViewOf(catalog)), undefined);
     return pause && { pausedAt: pause.pausedAt };
   };
   const itemOf = (host: HostView) => {
@@ -83,9 +84,9 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
         ...(host.record?.paths && { natPaths: view.pathsOf(host.hostId) }),
       };
     },
-    members: () => catalog.list(memberRecords.prefix()).map(({ value }) => memberItem(view, value)),
-    clusters: () => catalog.list(clusterRecords.prefix()).map(revisioned),
-    tokens: () => catalog.list(tokenRecords.prefix()).map(({ value }) => tokenView(value)),
+    members: () => catalog.listReadable(memberRecords.prefix()).map(({ value }) => memberItem(view, value)),
+    clusters: () => catalog.listReadable(clusterRecords.prefix()).map(revisioned),
+    tokens: () => catalog.listReadable(tokenRecords.prefix()).map(({ value }) => tokenView(value)),
     containers: ({ stack, app, host } = {}) =>
       view
         .containers()

@@ -1,6 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
+import { ifReadable } from '../catalog/core/reading.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { EventsServices } from '../events/index.ts';
@@ -34,7 +35,7 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
     'host-records': () => mesh.hasEveryRecord() && mesh.isCaughtUp(),
     connected: () => !mesh.isIsolated(),
     majority: () => view.conditions().majority,
-    resumed: () => outsidePauseOf(catalogViewOf(deps.catalog)) === undefined,
+    resumed: () => ifReadable(() => outsidePauseOf(catalogViewOf(deps.catalog)) === undefined, false),
   };
   const runtime = new ControllerRuntime({
     clock,

@@ -3,6 +3,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { releaseLimits } from '../../../protocol/schemas/fleet/release.ts';
 import type { HostRecord, Liveness } from '../../../protocol/schemas/foundation/host.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import { ifReadable } from '../catalog/core/reading.ts';
 import type { Clock } from '../lib/clock.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
 import type { LivenessView } from '../mesh/mesh-service.ts';
@@ -101,7 +102,7 @@ export class EffectiveStatuses {
   }
 
   #restartLeftMs(hostId: HostId): number {
-    const restart = this.#catalog.get(restartRecords.key(hostId))?.value;
+    const restart = ifReadable(() => this.#catalog.get(restartRecords.key(hostId))?.value, undefined);
     const { restartMs } = releaseLimits;
     return restart === undefined ? 0 : restartMs - elapsedMs(this.#clock, Date.parse(restart.untilAt) - restartMs);
   }

@@ -12,6 +12,7 @@ import type { Catalog } from '../catalog/catalog.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
+import { UnreadableRecordError } from '../catalog/core/reading.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
@@ -67,7 +68,7 @@ export class JoinService {
   /** Returns whether non-members may connect. A used-up token keeps joins open, so that its holder gets a clear error. */
   isOpen(): boolean {
     const { catalog, clock } = this.#deps;
-    return catalog.list(tokenRecords.prefix()).some(({ value }) => isTokenValid(value, clock.nowMs()));
+    return catalog.listReadable(tokenRecords.prefix()).some(({ value }) => isTokenValid(value, clock.nowMs()));
   }
 
   async #join(from: HostId, body: Uint8Array, signal: AbortSignal, source?: string): Promise<Uint8Array> {
@@ -78,6 +79,9 @@ export class JoinService {
       throw new ShoalError('conflict', msg('hosts.protocol-mismatch', versions));
     }
     this.#deps.features.checkAgent(request.name, request.features);
+    // The host of an unreadable record may have the same name.
+    const unreadable = this.#deps.catalog.unreadable().find(({ key }) => memberRecords.owns(key));
+    if (unreadable !== undefined) throw new UnreadableRecordError(unreadable);
     const command: AdmitCommand = {
       kind: 'member.admit',
       tokenId: request.tokenId,

@@ -8,6 +8,7 @@ import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../../protocol/schemas
 import type { WorkerRole } from '../../../protocol/schemas/foundation/worker.ts';
 import { type HostPath, shortIdOf } from '../../../protocol/schemas/traffic/nat-paths.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import { ifReadable } from '../catalog/core/reading.ts';
 import type { Clock } from '../lib/clock.ts';
 import { compareText } from '../lib/core/order.ts';
 import { isStewardOf, stewardOf } from '../mesh/core/rendezvous.ts';
@@ -290,19 +291,20 @@ export class MeshView extends AddressView {
   }
 
   #mustLeave(): MeshConditions['mustLeave'] {
-    const moved = new Set<ContainerId>(this.#catalog.get(rebalanceRecord.key())?.value.moves);
+    const moved = new Set<ContainerId>(ifReadable(() => this.#catalog.get(rebalanceRecord.key())?.value.moves, []));
     const isMisplaced = (hostId: HostId, id: ContainerId) => {
       const assignment = this.#catalog.get(assignmentRecords.key(hostId, id))?.value;
       return assignment !== undefined && !mayRunOn(catalogViewOf(this.#catalog), hostId, assignment);
     };
     return ({ id, hostId, cluster }) => {
       const host = this.host(hostId);
+      const isForbidden = () =>
+        isReservedForOther(host?.labels ?? {}, cluster) || (host?.worker !== undefined && isMisplaced(hostId, id));
       return (
         moved.has(id) ||
         // The end of a drain can reach this member before the removal of the host's last container does.
         this.isDraining(hostId) ||
-        isReservedForOther(host?.labels ?? {}, cluster) ||
-        (host?.worker !== undefined && isMisplaced(hostId, id))
+        (ifReadable(isForbidden, false) && this.hasReadableRules(hostId))
       );
     };
   }

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/foundation/private-cluster.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import { OutsidePause } from '../../../protocol/schemas/data/backups/mesh-restore.ts';
 import { Cluster } from '../../../protocol/schemas/foundation/cluster.ts';
@@ -19,6 +20,7 @@ export const evictionRecords = defineRecordKind({
   schema: Type.Unknown(),
   path: (hostId: HostId) => hostId,
   topics: ['members'],
+  standIn: () => ({}),
 });
 
 /** Join tokens. Only the hash of a token's secret is stored. */
@@ -41,6 +43,8 @@ export const hostIntentRecords = defineRecordKind({
   idOf: (intent) => [intent.hostId as HostId] as const,
   retention: { isEssential: true },
   topics: ['hosts'],
+  // The host may be private, so it is in a private cluster that cannot exist.
+  standIn: ({ id }) => ({ hostId: id, labels: { [PRIVATE_CLUSTER_LABEL]: 'unknown:' }, cordoned: true }),
 });
 
 /** Hosts whose agent is restarting for an upgrade. Their containers keep running, and are not replaced before `untilAt`. */
@@ -75,6 +79,7 @@ export const supportedFeatureRecords = defineRecordKind({
   name: 'features/supported',
   schema: Type.Object({ features: Type.Array(Type.String()) }),
   path: (hostId: HostId) => hostId,
+  standIn: () => ({ features: [] }),
   retention: { isEssential: true },
   topics: ['hosts'],
   isDroppedByRestore: true,
@@ -84,6 +89,7 @@ export const supportedFeatureRecords = defineRecordKind({
 export const reachabilityRecords = defineRecordKind({
   name: 'reachability',
   schema: Reachability,
+  standIn: () => ({}),
   path: (hostId: HostId) => hostId,
   retention: { isEssential: true },
   topics: ['hosts'],
@@ -96,6 +102,7 @@ export const activeFeatureRecords = defineRecordKind({
   schema: Type.Object({ feature: Type.String() }),
   path: (feature: string) => feature,
   idOf: ({ feature }) => [feature] as const,
+  standIn: ({ id }) => ({ feature: id }),
   retention: { isEssential: true },
 });
 

@@ -1,6 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { HostRecord } from '../../../protocol/schemas/foundation/host.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import { ifReadable } from '../catalog/core/reading.ts';
 import { Emitter } from '../lib/emitter.ts';
 import {
   assumedContainer,
@@ -71,7 +72,7 @@ export class WorkerRecords {
       name: this.#catalog.get(memberRecords.key(hostId))?.value.name ?? '',
       labels: this.#view.intentOf(hostId)?.labels ?? {},
       assignments: this.#view.assignmentsOn(hostId),
-      subnet: this.#catalog.get(subnetRecords.key(hostId))?.value.subnet,
+      subnet: ifReadable(() => this.#catalog.get(subnetRecords.key(hostId))?.value.subnet, undefined),
     };
   }
 }

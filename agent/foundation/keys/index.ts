@@ -63,7 +63,7 @@ export function createKeysModule(deps: KeyRotationDeps & HostsServices & Operati
   controllers.define({
     name: 'mesh-keys',
     watches: [watchRecords(catalog, [meshKeyRecords])],
-    keys: () => catalog.list(meshKeyRecords.prefix()).map(({ value }) => value.id),
+    keys: () => catalog.listReadable(meshKeyRecords.prefix()).map(({ value }) => value.id),
     // The members that have the key may be down. The key's status lists this host meanwhile.
     reconcile: async (id) => ((await ring.fetch(id)) ? watchers.touch('members') : { requeueAfterMs: 1_000 }),
   });

@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { MeshKeyRecord, MeshKeyStatus } from '../../../protocol/schemas/foundation/mesh-key.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
+import { requireReadable } from '../catalog/core/reading.ts';
 import type { AnyRecordKind, KeyPrefix, RecordKey } from '../catalog/core/record-kind.ts';
 import type { Write } from '../catalog/core/verdict.ts';
 import type { CatalogServices } from '../catalog/index.ts';
@@ -44,13 +46,16 @@ export class KeyRotation {
   /** Reads the announced keys, and makes the cipher use the current one. */
   selectKey(): void {
     const { catalog, cipher } = this.#deps;
-    this.#keys = catalog.list(meshKeyRecords.prefix()).map(({ value }) => value);
+    this.#keys = catalog.listReadable(meshKeyRecords.prefix()).map(({ value }) => value);
     cipher.currentId = currentKey(this.#keys)?.id ?? cipher.currentId;
+    const readings = catalog.keys(meshKeyRecords.prefix()).map((key) => catalog.read(key as RecordKey<unknown>));
+    cipher.unreadableKey = readings.find((reading) => reading.state === 'unreadable');
   }
 
   /** Creates a key, and returns its id. Reachable members receive it before it is announced, so they can always decrypt what they read. */
   async createKey(excluded: readonly string[]): Promise<string> {
-    const { view, clock } = this.#deps;
+    const { view, clock, catalog } = this.#deps;
+    requireReadable(catalogViewOf(catalog), meshKeyRecords);
     const key = randomBytes(MESH_KEY_BYTES);
     const createdAt = new Date(clock.nowMs()).toISOString();
     const record: MeshKeyRecord = {

@@ -82,7 +82,7 @@ export function createOperationsApi(deps: OperationsDeps, extensions: WithExtens
   return {
     operations: ({ stack, app } = {}) =>
       catalog
-        .list(operationRecords.prefix())
+        .listReadable(operationRecords.prefix())
         .map(({ value }) => value)
         .filter((record) => stack === undefined || stackOf(record) === stack)
         .filter((record) => app === undefined || ('app' in record && record.app === app))

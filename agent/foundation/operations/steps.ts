@@ -6,6 +6,7 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { OperationRecord, SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { OperationFacts, StepName, StepRecord } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { Actor } from '../catalog/core/permission.ts';
+import { isUnreadableError } from '../catalog/core/reading.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
 import type { CatalogServices } from '../catalog/index.ts';
@@ -17,6 +18,9 @@ import type { StepChange, StepPath } from './core/steps.ts';
 import { detailChange, findStep, isActive, stepTitle, TIMEOUT_MS, withoutInnerSteps, withStep } from './core/steps.ts';
 import type { HostTasks } from './host-tasks.ts';
 import type { Journal } from './journal.ts';
+
+/** A step that meets an unreadable record is tried again at this interval, for the usual time limit. */
+const UNREADABLE_RETRY_MS = 15_000;
 
 /** The time limit of a wait for something that normally takes seconds or minutes. */
 export const USUAL_TIMEOUT = { timeoutMs: TIMEOUT_MS };
@@ -209,6 +213,11 @@ export abstract class StepRunner<Scope extends Attempt> {
     const { journal, clock } = this.context;
     const { isUndo = false } = this.place;
     const signal = options.isUninterruptible ? journal.signal : outer;
+    const waitsUntilMs = clock.monotonicMs() + TIMEOUT_MS;
+    const retry = (error: ShoalError, attempt: number): number | undefined => {
+      const canWait = isUnreadableError(error) && !options.isOnce && clock.monotonicMs() < waitsUntilMs;
+      return canWait ? UNREADABLE_RETRY_MS : options.retry?.(error, attempt);
+    };
     for (;;) {
       const { attempt = 1, state } = findStep(this.record.steps, ...path) ?? {};
       if (state === undefined) this.#storeStart(path, options);
@@ -222,7 +231,7 @@ export abstract class StepRunner<Scope extends Attempt> {
         return { value: await work(step), summary: step.summary };
       } catch (thrown) {
         const error: unknown = step.signal.reason ?? thrown;
-        const delayMs = error instanceof ShoalError && !signal.aborted ? options.retry?.(error, attempt) : undefined;
+        const delayMs = error instanceof ShoalError && !signal.aborted ? retry(error, attempt) : undefined;
         if (delayMs === undefined) throw error;
         const until = timestamp({ nowMs: clock.nowMs() + delayMs });
         const detail = detailChange(msg('operations.retrying', { reason: messageOfError(error) }));

@@ -27,7 +27,7 @@ export function createNotificationsModule(deps: Omit<NotifierDeps, 'send'> & Cha
   };
   const adds: Implementations<typeof notificationsModule.adds> = {
     *problemCheck({ records }) {
-      for (const { value: channel } of records.list(channelRecords.prefix())) {
+      for (const { value: channel } of records.listReadable(channelRecords.prefix())) {
         const { failure } = notifier.statusOf(channel);
         const { name, team } = channel;
         if (failure === undefined) continue;

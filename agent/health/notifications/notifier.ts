@@ -93,7 +93,7 @@ export class Notifier {
   }
 
   #recordOf(channel: Pick<ChannelRecord, 'name' | 'team' | 'createdAt'>): DeliveryRecord | undefined {
-    const records = this.#deps.catalog.list(deliveryRecords.prefix(segmentOf(pathOf(channel))));
+    const records = this.#deps.catalog.listReadable(deliveryRecords.prefix(segmentOf(pathOf(channel))));
     return newestOf(records.flatMap(({ value }) => (value.channelCreatedAt === channel.createdAt ? value : [])));
   }
 

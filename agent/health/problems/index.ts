@@ -23,14 +23,19 @@ import { silenceRecords } from './silences/records.ts';
 import { silenceRoutes } from './silences/routes.ts';
 import { findSkippedKeys, reportSkippedKeys } from './skipped-keys.ts';
 import { findExpiringTokens } from './token-check.ts';
+import type { UnreadableRecordsApi } from './unreadable/api.ts';
+import { createUnreadableRecordsApi, type UnreadableRecordsDeps } from './unreadable/create-api.ts';
+import { findUnreadableRecords } from './unreadable/problems.ts';
+import { unreadableRecordRoutes } from './unreadable/routes.ts';
 
 export const problemsModule = {
   records: [startsRecord, silenceRecords],
   commands: silenceCommands,
-  routes: [problemRoutes, silenceRoutes],
+  routes: [problemRoutes, silenceRoutes, unreadableRecordRoutes],
   adds: {
     alertReport: hostReport('alerts'),
     tokens: timedProblemCheck,
+    unreadableRecords: timedProblemCheck,
     skippedKeysReport: hostReport('skippedKeys'),
     measured: problemCheck,
     skippedKeys: problemCheck,
@@ -41,16 +46,21 @@ export const problemsModule = {
 
 /** Creates the list of problems that every view shows, and the monitor of this host. */
 export function createProblemsModule(
-  deps: ProblemListDeps & HostMonitorDeps & Omit<PresenterDeps, 'list'> & Pick<HostsServices, 'skippedKeys'>,
+  deps: ProblemListDeps &
+    HostMonitorDeps &
+    UnreadableRecordsDeps &
+    Omit<PresenterDeps, 'list'> &
+    Pick<HostsServices, 'skippedKeys'>,
 ) {
   // This is apart from the monitor, which workers do not run, and whose own key may be the one that is skipped.
   deps.skippedKeys.changed.on(() => deps.hostRecordChanged());
   const monitor = new HostMonitor(deps);
   const list = new ProblemList(deps);
   const { present, samples, ...forChannels } = createPresenter({ ...deps, list });
-  const api: ProblemsApi & SilencesApi = {
+  const api: ProblemsApi & SilencesApi & UnreadableRecordsApi = {
     problems: { find: () => list.current(), present },
     silences: { list: () => activeSilences(catalogViewOf(deps.catalog), deps.clock.nowMs()) },
+    unreadableRecords: createUnreadableRecordsApi(deps),
   };
   const labels = ['kind', 'severity', 'stack', 'app', 'host'];
   const adds: Implementations<typeof problemsModule.adds> = {
@@ -60,6 +70,7 @@ export function createProblemsModule(
     skippedKeys: findSkippedKeys,
     events: createEventCheck(deps.catalog),
     tokens: findExpiringTokens,
+    unreadableRecords: () => findUnreadableRecords(deps.catalog),
     problemGauge: gauge('shoal_problems', 'The problems of the whole mesh, with their effects', samples, labels),
   };
   return { services: { problemList: list, ...forChannels }, api, adds, init: () => monitor.load() };

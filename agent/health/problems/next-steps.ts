@@ -117,6 +117,7 @@ export const stepsByKind: Readonly<Record<ProblemKind, Step>> = {
   'mesh.catalog-full': () => ({ operation: 'listRepositories' }),
   'mesh.check-failed': () => ({ operation: 'exportSupportBundle' }),
   'mesh.paused': () => ({ operation: 'resumeRestore', body: { work: 'outside' } }),
+  'mesh.record-unreadable': ({ subject: key }) => ({ operation: 'getUnreadableRecord', query: { key } }),
   'mesh.restoring': () => ({ operation: 'getRestore' }),
   'notification.failing': () => ({ operation: 'listNotificationChannels' }),
   'operation.failed': showOperations,

@@ -1,12 +1,11 @@
-import { messageOfError } from '../../../protocol/errors.ts';
 import type { SafeAction } from '../../../protocol/health/actions.ts';
 import type { Severity } from '../../../protocol/health/problem-kinds.ts';
 import { problemKinds } from '../../../protocol/health/problem-kinds.ts';
-import { msg } from '../../../protocol/messages/message.ts';
 import { isCopyName } from '../../../protocol/stacks/internal-names.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { HIDDEN, mapFreeText } from '../../foundation/access/core/hide-config.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { skippingView } from '../../foundation/catalog/core/reading.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
@@ -30,6 +29,7 @@ import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { isTurnedOff } from './monitor/core/thresholds.ts';
 import { nextStepOf } from './next-steps.ts';
 import { STEWARD_KEY, startsRecord } from './records.ts';
+import { runCheck } from './run-check.ts';
 
 /** How long a result serves requests if nothing changes. */
 const CACHED_MS = 1_000;
@@ -76,7 +76,8 @@ export class ProblemList {
   constructor(deps: ProblemListDeps) {
     const { catalog, hostChanges } = deps;
     this.#deps = deps;
-    this.#records = catalogViewOf(catalog);
+    // The problem of an unreadable record must not depend on that record.
+    this.#records = skippingView(catalogViewOf(catalog));
     const controller = deps.controllers.define({
       name: 'problems',
       stewardKey: () => STEWARD_KEY,
@@ -124,14 +125,14 @@ export class ProblemList {
   }
 
   #check(isIdle = false): FoundProblem[] {
-    const { extensions, view, clock } = this.#deps;
+    const { extensions, view, clock, catalog } = this.#deps;
     const ageMs = (at: string | number) => elapsedMs(clock, at);
     const state: CheckedState = { records: this.#records, view, nowMs: clock.nowMs(), ageMs };
     const found = new Map<string, FoundProblem>();
     const due = extensions.all(problemCheck).filter((check) => !isIdle || !this.#passed.has(check));
     for (const check of [...due, ...extensions.all(timedProblemCheck)]) {
       this.#passed.add(check);
-      for (const finding of runCheck(check, state)) {
+      for (const finding of runCheck(check, { ...state, records: catalogViewOf(catalog) }, catalog)) {
         const { isOver, at = 0 } = finding;
         if ((isOver && ageMs(at) > RECENT_MS) || isHiddenByStop(finding, this.#records)) continue;
         const problem = complete(finding, state);
@@ -140,15 +141,6 @@ export class ProblemList {
       }
     }
     return [...found.values()];
-  }
-}
-
-/** A check that fails is a problem itself, and hides no other. */
-function* runCheck(check: ProblemCheck, state: CheckedState): Generator<Finding> {
-  try {
-    yield* check(state);
-  } catch (error) {
-    yield { kind: 'mesh.check-failed', message: msg('problems.check-failed'), evidence: messageOfError(error) };
   }
 }
 

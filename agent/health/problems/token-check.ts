@@ -10,7 +10,7 @@ import { canSeeToken } from '../../foundation/users/core/access-tokens.ts';
 
 /** Finds the tokens in use that expire within two weeks, or have expired. A temporary one is listed, but causes no alert. */
 export function* findExpiringTokens({ records, nowMs }: CheckedState): Generator<Finding> {
-  for (const { id, usedAt } of records.list(tokenUseRecords.prefix()).map(({ value }) => value)) {
+  for (const { id, usedAt } of records.listReadable(tokenUseRecords.prefix()).map(({ value }) => value)) {
     const token = records.get(accessTokenRecords.key(id));
     if (token === undefined || nowMs < warnAtMs(token) || !hasItsTeam(records, token)) continue;
     const audience = audienceOf(records, token);

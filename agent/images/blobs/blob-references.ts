@@ -12,7 +12,7 @@ export interface BlobReferences {
   blobsIn(repository: string): ReadonlyMap<Digest, number>;
   /** Returns every repository that references a blob, and possibly others. */
   candidatesFor(digest: Digest): readonly string[];
-  /** Whether the mesh must replicate a blob, because no upstream has it. */
+  /** Whether the mesh must replicate a blob, because no upstream has it. While a reference is unreadable, that may be any blob. */
   isPushed(digest: Digest): boolean;
 }
 
@@ -41,6 +41,8 @@ export interface BlobBucket {
 export interface ReplicaRules {
   /** Returns the members that must not keep a blob. `keptBlobs` returns a new map when they change. */
   barredHostsOf(digest: Digest): readonly HostId[];
+  /** Call it before you delete a blob that `keptBlobs` does not list. @throws UnreadableRecordError if that list may lack some */
+  requireAll(): void;
   /** Checks whether a blob is backup data, which does not count toward the store's quota. */
   isBackup(digest: Digest): boolean;
   /** Says why this host has no room for a replica of backup data, which its catalog may not list yet. */

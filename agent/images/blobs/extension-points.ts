@@ -35,7 +35,7 @@ export const keptBlobs = definePoint<() => ReadonlyMap<Digest, number>>({
 export const replicaRules = defineProvider<ReplicaRules>({
   name: 'blobs.replicaRules',
   description: 'Limits the hosts and the disk space of private blobs',
-  default: { barredHostsOf: () => [], isBackup: () => false, whyNoRoom: () => undefined },
+  default: { barredHostsOf: () => [], requireAll() {}, isBackup: () => false, whyNoRoom: () => undefined },
 });
 
 /** On a worker, the registry and `PrivateBlobs.open` then get these blobs. */

@@ -5,9 +5,11 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { BlobClaim } from '../../../protocol/schemas/images/image.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import { ifReadable, mapReadable } from '../../foundation/catalog/core/reading.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Log } from '../../foundation/lib/log.ts';
+import type { ReplicaRules } from './blob-references.ts';
 import type { BlobKind } from './blob-store/blob-store.ts';
 import type { Blobs } from './blobs.ts';
 import { pieceBytesOf, pieceCountOf } from './core/pieces.ts';
@@ -34,9 +36,12 @@ export interface PrivateBlobsDeps {
   readonly swarm: Pick<Swarm, 'download' | 'progressOf'>;
   /** Returns the implementations of `keptBlobs`. */
   readonly lookups: () => readonly (() => ReadonlyMap<Digest, number>)[];
+  readonly replicaRules?: () => ReplicaRules;
   readonly clock: Clock;
   readonly log: Log;
 }
+
+const NONE: ReadonlyMap<Digest, number> = new Map();
 
 /** Stores the blobs of a later module. They are replicated like pushed layers, but the registry treats them as absent. */
 export class PrivateBlobs {
@@ -48,13 +53,19 @@ export class PrivateBlobs {
     this.#deps = deps;
   }
 
-  /** Returns the blobs to keep, with their sizes. It is the same map until they change. */
+  /** Returns the blobs to keep, with their sizes. It is the same map until they change. Call `requireAll` before you delete others. */
   kept(): ReadonlyMap<Digest, number> {
-    const parts = this.#deps.lookups().map((lookup) => lookup());
+    const parts = this.#deps.lookups().map((lookup) => ifReadable(lookup, NONE));
     if (parts.some((part, index) => part !== this.#parts[index]))
       this.#kept = new Map(parts.flatMap((part) => [...part]));
     this.#parts = parts;
     return this.#kept;
+  }
+
+  /** @throws UnreadableRecordError if `kept` may lack some blobs */
+  requireAll(): void {
+    for (const lookup of this.#deps.lookups()) lookup();
+    this.#deps.replicaRules?.().requireAll();
   }
 
   /** Writes a blob to this host's disk, and protects it from garbage collection until the result is disposed. A claimed blob is backup data. */
@@ -135,7 +146,7 @@ export class PrivateBlobs {
   /** Frees this host's copies of deleted blobs, without waiting for garbage collection. */
   catalogChanged(keys: readonly string[]): void {
     const { catalog, blobs, log } = this.#deps;
-    const records = keys.filter(hiddenBlobRecords.owns).flatMap((key) => catalog.get(key)?.value ?? []);
+    const records = mapReadable(keys.filter(hiddenBlobRecords.owns), (key) => catalog.get(key)?.value ?? []);
     const deleted = records.filter(({ isDeleted }) => isDeleted).map(({ digest }) => digest);
     if (deleted.length > 0)
       blobs.remove(deleted).catch((error: unknown) => log.warn({ error }, 'could not delete blobs'));

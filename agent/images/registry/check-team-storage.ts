@@ -10,7 +10,7 @@ import { quotaOfOwner } from '../../workloads/apps/core/team-quota.ts';
  * The `quotas` module checks the manifest. @throws ShoalError quota-exceeded
  */
 export function checkTeamStorage(
-  catalog: Pick<Catalog, 'get' | 'list'>,
+  catalog: Pick<Catalog, 'get' | 'list' | 'listReadable'>,
   namespace: string,
   addedBytes: number,
   usedBytesIn: (namespace: string) => number,

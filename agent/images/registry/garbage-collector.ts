@@ -9,6 +9,7 @@ import type { UnusedImage } from '../../../protocol/schemas/images/registry-stor
 import { formatBytes } from '../../../protocol/units.ts';
 import { imagesOf } from '../../../protocol/workloads/extra-containers.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import { isUnreadableError } from '../../foundation/catalog/core/reading.ts';
 import { readSetting } from '../../foundation/catalog/core/resource-records.ts';
 import { stackNameOf } from '../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView, Write } from '../../foundation/catalog/core/verdict.ts';
@@ -140,7 +141,11 @@ export class GarbageCollector {
 
   /** Returns the size of the blobs that no image references, which later sweeps delete. */
   async garbageBytes(): Promise<number> {
-    return this.#deps.isReady() ? heldBytesOf(await this.#unneededBlobs(0)) : 0;
+    if (!this.#deps.isReady()) return 0;
+    // Nothing is garbage while a reference is unreadable.
+    return this.#unneededBlobs(0).then(heldBytesOf, (error: unknown) =>
+      isUnreadableError(error) ? 0 : Promise.reject(error),
+    );
   }
 
   /** Lists the tags of stacks that sweeps delete once their grace period has passed. */
@@ -301,6 +306,7 @@ export class GarbageCollector {
     const stored = await blobs.list();
     // Compute this after listing the store, so that a blob that became referenced in the meantime is kept.
     const garbage = await this.#unreachableAmong(stored, graceMs);
+    images.requirePrivateBlobs();
     return stored.filter((blob) => {
       const isNeeded = !garbage.has(fingerprintOf(blob.digest)) || images.privateBlobs().has(blob.digest);
       if (isNeeded && blob.isComplete) return false;

@@ -2,6 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import { upstreamOf } from '../../../protocol/images/image-reference.ts';
 import type { ManifestRecord, RepositoryRecord, TagRecord } from '../../../protocol/schemas/images/image.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { ifReadable, skippingView } from '../../foundation/catalog/core/reading.ts';
 import { historyOf, type KeyPrefix, type RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import { hiddenBlobRecords } from '../blobs/records.ts';
@@ -13,23 +14,29 @@ import { manifestRecords, repositoryRecords, tagRecords } from './records.ts';
 /** The maximum number of repositories whose blob sizes are cached. */
 const SIZES_MAX = 32;
 
-type Records = Pick<Catalog, 'get' | 'list' | 'keys' | 'onChange'>;
+type Records = Pick<Catalog, 'get' | 'list' | 'listReadable' | 'keys' | 'onChange'>;
 
 /** Reads tags, manifests and repository settings from the catalog. Tags and manifests are on disk, so read one repository at a time. */
 export class ImageMetadata {
   /** Returns the private blobs to keep, with their sizes. */
   readonly privateBlobs: () => ReadonlyMap<Digest, number>;
+  /** @throws UnreadableRecordError if `privateBlobs` may lack some */
+  readonly requirePrivateBlobs: () => void;
   readonly #catalog: Records;
+  /** The repositories of which `blobsIn` has left out an unreadable manifest. */
+  readonly #incomplete = new Set<string>();
   /** Blob sizes by repository. */
   readonly #sizes = new Map<string, ReadonlyMap<Digest, number>>();
   readonly #fingerprints = new Map<string, Float64Array>();
   #repositories: readonly string[] | undefined;
 
-  constructor(catalog: Records, privateBlobs: ImageMetadata['privateBlobs']) {
+  constructor(catalog: Records, privateBlobs: ImageMetadata['privateBlobs'], requirePrivateBlobs = (): void => {}) {
     this.privateBlobs = privateBlobs;
+    this.requirePrivateBlobs = requirePrivateBlobs;
     this.#catalog = catalog;
     this.onChange((repository) => {
       this.#sizes.delete(repository);
+      this.#incomplete.delete(repository);
       this.#fingerprints.delete(repository);
       this.#repositories = undefined;
     });
@@ -78,10 +85,10 @@ export class ImageMetadata {
   }
 
   /** Yields the tags or manifests of one repository one at a time, so that a pass over all repositories does not grow the heap. */
-  *each<T>(prefix: KeyPrefix<T>): Generator<T> {
+  *each<T>(prefix: KeyPrefix<T>, view = catalogViewOf(this.#catalog)): Generator<T> {
     for (const key of this.#catalog.keys(prefix)) {
-      const stored = key.includes('/', prefix.length) ? undefined : this.#catalog.get(key as RecordKey<T>);
-      if (stored !== undefined) yield stored.value;
+      const value = key.includes('/', prefix.length) ? undefined : view.get(key as RecordKey<T>);
+      if (value !== undefined) yield value;
     }
   }
 
@@ -125,7 +132,8 @@ export class ImageMetadata {
   /** Returns the blobs that the manifests of a repository reference, with their sizes. */
   blobsIn(repository: string): ReadonlyMap<Digest, number> {
     const sizes = new Map<Digest, number>();
-    for (const manifest of this.each(manifestRecords.prefix(repository)))
+    const readable = skippingView(catalogViewOf(this.#catalog), () => this.#incomplete.add(repository));
+    for (const manifest of this.each(manifestRecords.prefix(repository), readable))
       for (const { digest, sizeBytes } of blobsOf(manifest)) sizes.set(digest, sizeBytes);
     if (sizes.size > 0) this.#fingerprints.set(repository, Float64Array.from(sizes.keys(), fingerprintOf));
     return sizes;
@@ -144,7 +152,10 @@ export class ImageMetadata {
 
   /** Whether the registry must treat a blob as absent. */
   isPrivate(digest: Digest): boolean {
-    return this.privateBlobs().has(digest) || this.#catalog.get(hiddenBlobRecords.key(digest)) !== undefined;
+    return (
+      this.privateBlobs().has(digest) ||
+      ifReadable(() => this.#catalog.get(hiddenBlobRecords.key(digest)) !== undefined, true)
+    );
   }
 
   /** Whether a blob is private or any manifest references it, including manifests cached from upstream registries. */
@@ -155,9 +166,20 @@ export class ImageMetadata {
     );
   }
 
-  /** Whether a blob is private or part of a pushed image. The mesh must replicate these, because no upstream has them. */
+  /**
+   * Whether a blob is private or part of a pushed image. The mesh must replicate these, because no upstream has them. While a
+   * reference is unreadable, that may be any blob.
+   */
   isPushed(digest: Digest): boolean {
     const hasPushed = (name: string) => upstreamOf(name) === undefined && this.sizeOf(name, digest) !== undefined;
-    return this.privateBlobs().has(digest) || this.candidatesFor(digest).some(hasPushed);
+    return this.privateBlobs().has(digest) || this.candidatesFor(digest).some(hasPushed) || !this.#knowsAllBlobs();
+  }
+
+  #knowsAllBlobs(): boolean {
+    const knowsPrivateBlobs = () => {
+      this.requirePrivateBlobs();
+      return true;
+    };
+    return this.#incomplete.size === 0 && ifReadable(knowsPrivateBlobs, false);
   }
 }

@@ -20,6 +20,7 @@ import { listOwners } from '../../foundation/access/core/access.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import type { Log } from '../../foundation/lib/log.ts';
@@ -44,7 +45,7 @@ const PARALLEL_CALLS = 32;
 const BASE_TAGS_MAX = 20;
 
 export interface ImageViewsDeps extends Pick<ImageResolverDeps, 'records' | 'ownHosts'> {
-  readonly catalog: Pick<Catalog, 'get' | 'list'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'listReadable'>;
   readonly images: ImageMetadata;
   readonly bucket: Pick<BlobBucket, 'mayEvict' | 'canRead'>;
   readonly replication: Pick<Replication, 'locate'>;
@@ -70,9 +71,9 @@ export class ImageViews implements ImagePlatform {
 
   repositories(): readonly Repository[] {
     const { catalog, images } = this.#deps;
-    const named = catalog.list<{ name: string }>(repositoryRecords.prefix()).map(({ value }) => value.name);
+    const named = catalog.listReadable<{ name: string }>(repositoryRecords.prefix()).map(({ value }) => value.name);
     const names = [...new Set([...images.repositories(), ...named])].sort(compareText);
-    return names.flatMap((name) => this.#summaryOf(name) ?? []);
+    return mapReadable(names, (name) => this.#summaryOf(name) ?? []);
   }
 
   repository(name: string): Repository | undefined {
@@ -141,7 +142,7 @@ export class ImageViews implements ImagePlatform {
 
   baseRepositories(actor: Actor): readonly Repository[] {
     const { catalog, images, records, ownHosts } = this.#deps;
-    return catalog.list(repositoryRecords.prefix()).flatMap(({ value: { name, isBase } }) => {
+    return catalog.listReadable(repositoryRecords.prefix()).flatMap(({ value: { name, isBase } }) => {
       const repository = isBase && mayPull(actor, name, records) ? this.#summaryOf(name) : undefined;
       if (repository === undefined) return [];
       // Without the registry's address, another team's repository would resolve to Docker Hub.
@@ -209,10 +210,10 @@ export class ImageViews implements ImagePlatform {
     const { catalog, images } = this.#deps;
     const own = images.repositories().filter((repository) => upstreamOf(repository) === undefined);
     const byName = Map.groupBy(own, namespaceOf);
-    const records = catalog.list(namespaceRecords.prefix()).map(({ value }) => value);
+    const records = catalog.listReadable(namespaceRecords.prefix()).map(({ value }) => value);
     const owners = new Map(listOwners(catalogViewOf(catalog), 'namespace').map(({ name, team }) => [name, team]));
     const names = new Set([...byName.keys(), ...owners.keys(), ...records.map(({ name }) => name)]);
-    return [...names].sort(compareText).map((name) => {
+    return mapReadable([...names].sort(compareText), (name) => {
       const usedBytes = this.#namespaceBytes.get(name) ?? images.usedBytes(name);
       this.#namespaceBytes.set(name, usedBytes);
       const { quotaBytes, isPublic } = catalog.get(namespaceRecords.key(name))?.value ?? {};

@@ -108,7 +108,11 @@ export class Images implements HostImages {
     const { catalog, view, identity, cipher, meshBlobs, privateBlobs } = deps;
     this.#deps = deps;
     const log = deps.log.child({ part: 'images' });
-    const images = new ImageMetadata(catalog, () => privateBlobs.kept());
+    const images = new ImageMetadata(
+      catalog,
+      () => privateBlobs.kept(),
+      () => privateBlobs.requireAll(),
+    );
     const records = catalogViewOf(catalog);
     const objects = new BucketObjects({ ...deps, log, records });
     const common = { ...deps, ...meshBlobs, hostId: identity.hostId, log, images, records, objects };

@@ -65,7 +65,7 @@ const CONFIG_TIMEOUT_MS = 3_000;
 
 export interface MeshRegistryDeps {
   readonly blobs: Blobs;
-  readonly catalog: Pick<Catalog, 'get' | 'list'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'listReadable'>;
   readonly log: Log;
   readonly images: ImageMetadata;
   readonly upstreams: UpstreamImages;

@@ -1,4 +1,5 @@
 import { isJob } from '../../../protocol/workloads/run-state.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
@@ -35,7 +36,8 @@ export function createJobsModule(
     operations: new OperationWriter(deps),
   };
   catalog.onChange((keys) => {
-    for (const key of keys) if (runRecords.owns(key)) ownership.runChanged(key, catalog.get(key)?.value);
+    const changed = mapReadable(keys.filter(runRecords.owns), (key) => ({ key, run: catalog.get(key)?.value }));
+    for (const { key, run } of changed) ownership.runChanged(key, run);
   });
   hostChanges.liveness.on((_hostId, status, previous) => {
     if (status !== previous) ownership.membersChanged();
@@ -50,7 +52,7 @@ export function createJobsModule(
   const api: JobsApi = {
     runs: ({ stack, app }) =>
       catalog
-        .list(runPrefixOf(stack, app))
+        .listReadable(runPrefixOf(stack, app))
         .map(({ value }) => value)
         .filter((run) => app === undefined || run.app === app),
     runLogs: (run, options, signal) => logs.read(run, options, signal),

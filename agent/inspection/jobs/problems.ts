@@ -15,7 +15,7 @@ import { openMissOf } from './core/run-progress.ts';
  */
 export function* findFailedRuns({ records, ageMs }: CheckedState): Generator<Finding> {
   const results = records
-    .list(runRecords.prefix())
+    .listReadable(runRecords.prefix())
     .flatMap(({ value }) => (hasResult(value) ? value : []))
     .sort((a, b) => compareText(a.createdAt, b.createdAt));
   const latest = new Map(results.map((run) => [run.appUid, run]));
@@ -44,7 +44,7 @@ export function* findFailedRuns({ records, ageMs }: CheckedState): Generator<Fin
 
 /** Finds the cron jobs that have missed a tick. Any number of them is one problem, which a new schedule or a suspension also ends. */
 export function* findMissedRuns({ records }: CheckedState): Generator<Finding> {
-  for (const { stack, app } of records.list(lastTickRecords.prefix()).map(({ value }) => value)) {
+  for (const { stack, app } of records.listReadable(lastTickRecords.prefix()).map(({ value }) => value)) {
     const job = readApp(records, stack, app);
     if (job?.state !== 'active' || job.cron === undefined || job.cron.suspended) continue;
     const missed = openMissOf(runsOf(records, job));

@@ -3,6 +3,7 @@ import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { ifReadable } from '../../foundation/catalog/core/reading.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -68,15 +69,19 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
   const appsByUid = new RecordIndex(deps.catalog, appRecords.prefix(), ({ uid }) => [uid]);
   const teamOf = (appUid: string) => {
     const [app] = appsByUid.get(appUid);
-    return app && (ownerOf(records, 'stack', app.value.stack) ?? '');
+    return app && (ifReadable(() => ownerOf(records, 'stack', app.value.stack), undefined) ?? '');
   };
   const store = new HistoryStore({ ...deps, teamOf, folder: deps.openFolder('metrics') });
   deps.controllers.define({
     name: 'metrics-cleanup',
     watches: [watchRecords(deps.catalog, [appRecords], (key) => (deps.catalog.record(key)?.value ? [] : 'all'))],
     requires: ['synced'],
-    // An app leaves a worker's view with its last replica. Its files then go when room is needed.
-    reconcile: () => (deps.view.abilitiesOf(deps.hostId).hasCatalog ? store.removeDeleted() : undefined),
+    async reconcile() {
+      // An app leaves a worker's view with its last replica. Its files then go when room is needed.
+      if (!deps.view.abilitiesOf(deps.hostId).hasCatalog) return;
+      appsByUid.requireAll();
+      await store.removeDeleted();
+    },
   });
   const reads = new Limiter(READS_MAX, WAITING_READS_MAX);
   const inTurn: MeshUsageDeps['inTurn'] = (appUid, read) => reads.run(read, appUid && teamOf(appUid));

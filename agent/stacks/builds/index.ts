@@ -90,10 +90,11 @@ export function createBuildsModule(base: BuildsModuleDeps) {
     builds: {
       definitions: (stack) =>
         catalog
-          .list(definitionRecords.prefix(...within(stack)))
+          .listReadable(definitionRecords.prefix(...within(stack)))
           .filter(({ value }) => isListed(records, stack, value))
           .map(revisioned),
-      list: (stack) => records.list(buildRecords.prefix(...within(stack))).map(({ value }) => withoutSecrets(value)),
+      list: (stack) =>
+        records.listReadable(buildRecords.prefix(...within(stack))).map(({ value }) => withoutSecrets(value)),
       secretSources: (...args) => secretSourcesOf(deps, ...args),
       resolveRef: async ({ stack, spec: { git } }, name, signal) =>
         resolveRef(deps, await remoteOf(deps, stack, git, signal), git, name, signal),

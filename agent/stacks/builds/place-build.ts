@@ -41,7 +41,7 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
   if (refusal !== undefined) return { ok: false, reasons: [refusal.codedDetail] };
   const isDivided = teamCountOf(records) > 1;
   const withTeam = (each: Build) => ({ ...each, team: ownerOf(records, 'stack', each.stack) });
-  const all = isDivided ? records.list(buildRecords.prefix()).map(({ value }) => withTeam(value)) : [];
+  const all = isDivided ? records.listReadable(buildRecords.prefix()).map(({ value }) => withTeam(value)) : [];
   const { team } = withTeam(build);
   if (mustYield({ ...build, team }, all, clock.nowMs())) return { ok: false, reasons: [msg('builds.other-first')] };
   const hosts = hostsFor(deps, build);
@@ -115,7 +115,7 @@ function hostsFor(
 
 const coordinatedCount = ({ records, hostId }: BuildsDeps, team: string | undefined): number =>
   records
-    .list(buildRecords.prefix())
+    .listReadable(buildRecords.prefix())
     .filter(
       ({ value }) => currentAttempt(value)?.coordinatorId === hostId && ownerOf(records, 'stack', value.stack) === team,
     ).length;

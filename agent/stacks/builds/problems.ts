@@ -89,7 +89,7 @@ const kindOfFailed = (deploy: DeployRecord) =>
 
 /** Finds the deploys of stacks that have failed, or wait for a member. */
 export function* findDeployProblems({ records, ageMs }: CheckedState): Generator<Finding> {
-  for (const { value: record } of records.list(stackRecords.prefix())) {
+  for (const { value: record } of records.listReadable(stackRecords.prefix())) {
     const { name: stack, deploys: current } = record;
     const deploys = deploysOf(records, stack);
     const isRollingBack = deploys.some(
@@ -129,7 +129,7 @@ export function* findDeployProblems({ records, ageMs }: CheckedState): Generator
 
 /** Finds the repositories that cannot be read, and the builds that have failed. Those of a push are part of its deploy. */
 export function* findBuildProblems({ records, ageMs }: CheckedState): Generator<Finding> {
-  for (const { value: trigger } of records.list(triggerRecords.prefix())) {
+  for (const { value: trigger } of records.listReadable(triggerRecords.prefix())) {
     const { stack, definition, problem, uid } = trigger;
     const owner = definition
       ? records.get(definitionRecords.key(stack, definition))
@@ -147,7 +147,7 @@ export function* findBuildProblems({ records, ageMs }: CheckedState): Generator<
     };
   }
   const results = records
-    .list(buildRecords.prefix())
+    .listReadable(buildRecords.prefix())
     .flatMap(({ value }) => (value.state === 'failed' || value.state === 'succeeded' ? value : []));
   const goalOf = (build: Build) => [queueName(build), build.definition ?? build.repository, build.isTrial].join();
   const latest = new Map(results.map((build) => [goalOf(build), build]));

@@ -2,6 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { commandCheck, commandPreparation, commandReview } from '../../foundation/catalog/extension-points.ts';
 import { internalSubjects } from '../../foundation/events/extension-points.ts';
@@ -76,9 +77,9 @@ export function createDeploysModule(base: DeploysModuleDeps) {
   const api: StacksApi = {
     stacks: {
       list: (isInBin = false) =>
-        deps.records
-          .list(stackRecords.prefix())
-          .flatMap(({ value }) => ((value.stop?.bin !== undefined) === isInBin ? presentStack(deps, value) : [])),
+        mapReadable(deps.records.listReadable(stackRecords.prefix()), ({ value }) =>
+          (value.stop?.bin !== undefined) === isInBin ? presentStack(deps, value) : [],
+        ),
       get(name) {
         const stored = deps.catalog.get(stackRecords.key(name));
         const others = othersOf(deps.records, name);

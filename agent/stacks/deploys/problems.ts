@@ -12,7 +12,7 @@ export function* findWaitingExpiries({ records, view, ageMs }: CheckedState): Ge
   const hosts = view.memberIds().flatMap((hostId) => (alive.includes(hostId) ? [] : view.nameOf(hostId)));
   const [host] = hosts;
   if (host === undefined) return;
-  for (const { value: record } of records.list(stackRecords.prefix())) {
+  for (const { value: record } of records.listReadable(stackRecords.prefix())) {
     const stack = record.name;
     const overdueMs = -timeToExpiryMs(records, stack, (start) => Date.parse(start) + ageMs(start));
     if (overdueMs < EXPIRY_WAIT_MS || !waitsForAllMembers(record)) continue;

@@ -41,7 +41,7 @@ export function defineStackCleanup(deps: StacksDeps): void {
     requires: ['synced', 'connected'],
     debounceMs: 10,
     watches: [stacks, conflicts, deletedContent, operations],
-    keys: () => [...temporary.terms(), ...busy(), ...catalog.list(lost).map(({ value }) => value.name)],
+    keys: () => [...temporary.terms(), ...busy(), ...catalog.listReadable(lost).map(({ value }) => value.name)],
     reconcile: (name, signal) => cleanUp(deps, name, areOutagesKnown, signal),
   });
 }

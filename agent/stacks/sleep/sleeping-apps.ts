@@ -2,6 +2,7 @@ import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
 import type { Sleeper } from '../../traffic/ingress/core/proxy-state.ts';
@@ -39,7 +40,7 @@ export class SleepingApps {
   /** Returns the same map until one of these apps changes. */
   sleepers(): ReadonlyMap<string, Sleeper> {
     this.#sleepers ??= new Map(
-      this.#byStack.terms().flatMap((stack) =>
+      mapReadable(this.#byStack.terms(), (stack) =>
         this.unitsIn(stack).flatMap((unit) => {
           const sleeper = sleeperOf(unit, ownerOf(catalogViewOf(this.#catalog), 'stack', stack));
           return unit.apps.map((app) => [keyOf(app), sleeper] as const);

@@ -40,7 +40,7 @@ const summarize = (library: string, texts: readonly [string, string][]) =>
   texts.map(([name, text]) => summarizeTemplate(library, name, text));
 
 export function listTemplates(deps: Reader): TemplateSummary[] {
-  const added = deps.records.list(libraryRecords.prefix()).flatMap(({ value }) => {
+  const added = deps.records.listReadable(libraryRecords.prefix()).flatMap(({ value }) => {
     const list = summaries.get(value) ?? summarize(value.name, unpack(deps, value));
     summaries.set(value, list);
     return list;

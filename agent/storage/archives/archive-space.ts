@@ -4,6 +4,8 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { memberRecords, ownerRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { skippingView } from '../../foundation/catalog/core/reading.ts';
+import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
@@ -43,13 +45,16 @@ export interface ArchiveSpaceDeps extends Pick<CatalogServices, 'catalog'>, Blob
   readonly clock: Clock;
 }
 
-function indexArchives(records: CatalogView, clock: Clock) {
+function indexArchives(all: CatalogView, clock: Clock) {
+  const unreadable = new Set<string>();
+  const records = skippingView(all, (key) => unreadable.add(key));
   const { archives, hasClaims } = keptArchives(records, clock.nowMs());
   const teams = new Set(archives.values().map(({ team }) => team));
   return {
     archives,
     sizes: new Map(archives.entries().map(([digest, { storedBytes }]) => [digest, storedBytes])),
     barredByTeam: new Map(teams.values().map((team) => [team, barredHostsOf(records, team)])),
+    unreadable,
     validUntilMs: hasClaims ? clock.monotonicMs() + CLAIM_CHECK_MS : Infinity,
   };
 }
@@ -77,12 +82,18 @@ export class ArchiveSpace implements ReplicaRules {
     this.#deps = deps;
     this.#records = catalogViewOf(deps.catalog);
     deps.catalog.onChange((keys) => {
-      if (watched.some((kind) => keys.some(kind.owns))) this.#cached = undefined;
+      const wasSkipped = (key: string) => this.#cached?.unreadable.has(key);
+      if (watched.some((kind) => keys.some(kind.owns)) || keys.some(wasSkipped)) this.#cached = undefined;
     });
   }
 
   kept(): ReadonlyMap<Digest, number> {
     return this.#index().sizes;
+  }
+
+  requireAll(): void {
+    const [key] = this.#index().unreadable;
+    if (key !== undefined) this.#records.get(key as RecordKey<unknown>);
   }
 
   barredHostsOf(digest: Digest): readonly HostId[] {
@@ -142,7 +153,7 @@ export class ArchiveSpace implements ReplicaRules {
     const { blobs, meshBlobs, clock } = this.#deps;
     const usage = await blobs.usage();
     return (query, view) => {
-      const { archives } = view ? keptArchives(view, clock.nowMs()) : this.#index();
+      const { archives } = view ? indexArchives(view, clock) : this.#index();
       const hosts = new Map<HostId, MeasuredHost>([
         ...this.#others(archives),
         [meshBlobs.peers.hostId, this.#here(usage, archives)],

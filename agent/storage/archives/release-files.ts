@@ -1,5 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { ifReadable } from '../../foundation/catalog/core/reading.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Controllers } from '../../foundation/lib/controllers/controller.ts';
@@ -25,7 +26,7 @@ export function releaseFiles({ controllers, catalog, clock, blobs, meshBlobs }: 
   // A list can name a blob and drop it again between two runs.
   catalog.onChange((keys) => {
     for (const key of keys.filter(fileListRecords.owns))
-      for (const name of Object.keys(catalog.get(key)?.value.files ?? {}))
+      for (const name of Object.keys(ifReadable(() => catalog.get(key)?.value.files, undefined) ?? {}))
         unnamedSinceMs.set(digestOfFile(name), Infinity);
   });
   controllers.define({

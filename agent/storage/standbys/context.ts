@@ -1,6 +1,7 @@
 import { type Message, toDetail } from '../../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import { isStaleStandby } from '../../../protocol/storage/standby-age.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { evictionRecords, memberRecords } from '../../foundation/hosts/records.ts';
@@ -45,6 +46,7 @@ export function createContext({ forStandbys, dataHosts, pointInTime, dataplane, 
   });
 
   function setsIn(stack: string): ReadonlyMap<string, StandbySet> {
+    withPolicy.requireAll(volumeRecords.prefix(stack));
     if (withPolicy.get(stack).length === 0) return NO_SETS;
     const sets = cache.get(stack) ?? standbySetsOf(records, stack);
     cache.set(stack, sets);
@@ -54,7 +56,7 @@ export function createContext({ forStandbys, dataHosts, pointInTime, dataplane, 
   const ownCopies = (stack?: string) =>
     (stack === undefined ? local.terms() : [stack]).flatMap((each) => local.get(each));
   const allCopies = (stack?: string) =>
-    records.list(stack === undefined ? copyRecords.prefix() : copyRecords.prefix(stack));
+    records.listReadable(stack === undefined ? copyRecords.prefix() : copyRecords.prefix(stack));
   const distinctSets = (stack: string) => [...new Set(setsIn(stack).values())];
 
   const startedMs = clock.monotonicMs();
@@ -84,10 +86,10 @@ export function createContext({ forStandbys, dataHosts, pointInTime, dataplane, 
       const set = setOf(stack, name);
       return set && keyOf(set) === key ? set : undefined;
     },
-    allSets: () => withPolicy.terms().flatMap(distinctSets),
+    allSets: () => mapReadable(withPolicy.terms(), distinctSets),
     /** Lists the sets of the stacks that may have a copy on this host or a worker, or those of one such stack. */
     nearbySets: (stack?: string) =>
-      (stack === undefined ? withPolicy.terms() : [stack]).flatMap((each) =>
+      mapReadable(stack === undefined ? withPolicy.terms() : [stack], (each) =>
         withPolicy.get(each).length > 0 && (local.get(each).length > 0 || hasWorkers()) ? distinctSets(each) : [],
       ),
     /** Lists the copies of this host and of the workers that it acts for, in one stack or in all. */

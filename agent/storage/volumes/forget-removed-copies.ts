@@ -24,7 +24,8 @@ export function forgetRemovedCopies(context: VolumesContext): void {
       watchRecords(catalog, [copyRecords], (key) => (isRemoved(read(key)) ? [key] : [])),
       watch(hostChanges.members, (evicted) => (evicted.length > 0 ? 'all' : [])),
     ],
-    keys: () => records.list(copyRecords.prefix()).flatMap(({ value }) => (isRemoved(value) ? copyKey(value) : [])),
+    keys: () =>
+      records.listReadable(copyRecords.prefix()).flatMap(({ value }) => (isRemoved(value) ? copyKey(value) : [])),
     stewardKey,
     requires: ['synced'],
     reconcile: (key) =>

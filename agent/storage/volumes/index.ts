@@ -2,6 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { volumePlugins } from '../../../protocol/schemas/storage/volume-plugin.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import { commandCheck, commandHandler, extraWrites } from '../../foundation/catalog/extension-points.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import { lastCopies, problemCheck } from '../../foundation/hosts/extension-points.ts';
@@ -234,7 +235,7 @@ export type VolumesServices = ReturnType<typeof createVolumesModule>['services']
 /** Wakes the controllers of a stack's apps when its volumes change. */
 function wakeApps({ catalog, records, wakeStack }: VolumesContext): void {
   catalog.onChange((keys) => {
-    const stacks = keys.flatMap((key) => {
+    const stacks = mapReadable(keys, (key) => {
       const operation = operationRecords.owns(key) ? records.get(key) : undefined;
       if (isVolumeWork(operation)) return operation.stack;
       return volumeRecords.owns(key) || copyRecords.owns(key) ? key.split('/').slice(1, 2) : [];

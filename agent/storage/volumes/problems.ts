@@ -28,7 +28,7 @@ export function* findVolumeProblems({ view }: CheckedState, volumes: readonly Vo
 
 /** Finds the second histories that their hosts have examined since they came back. An empty one is no problem. */
 export function* findSecondHistories({ records, view }: CheckedState): Generator<Finding> {
-  for (const { value: copy } of records.list(copyRecords.prefix())) {
+  for (const { value: copy } of records.listReadable(copyRecords.prefix())) {
     if (!isActive(copy) || !isExamined(copy) || copy.writtenAt === undefined || !view.isHost(copy.hostId)) continue;
     const current = currentCopy(records, copy.stack, copy.volume);
     if (current === undefined || !isSecondHistory(records, copy)) continue;

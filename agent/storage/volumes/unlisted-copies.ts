@@ -1,5 +1,6 @@
 import { UNLISTED_VOLUMES_MAX, type UnlistedVolumes } from '../../../protocol/schemas/storage/unlisted-volume.ts';
 import { CopyFacts } from '../../../protocol/schemas/storage/volume.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import type { Controller, Result } from '../../foundation/lib/controllers/controller.ts';
 import { ignore } from '../../foundation/mesh/byte-streams.ts';
 import { jsonCodec } from '../../foundation/mesh/codec/json.ts';
@@ -62,7 +63,9 @@ export class UnlistedCopies {
 
   #follow(keys: readonly string[]): void {
     const { records, hostId } = this.#context;
-    const changed = keys.flatMap((key) => (copyRecords.owns(key) ? { id: idOfKey(key), copy: records.get(key) } : []));
+    const changed = mapReadable(keys, (key) =>
+      copyRecords.owns(key) ? { id: idOfKey(key), copy: records.get(key) } : [],
+    );
     // The rename of a stack removes one key of a copy, and adds another.
     const kept = new Set(changed.flatMap(({ copy }) => copy?.id ?? []));
     for (const { id, copy } of changed) {

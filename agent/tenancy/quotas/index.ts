@@ -1,6 +1,7 @@
 import { usagePrices } from '../../../protocol/schemas/tenancy/quota.ts';
 import { teamRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import { readSetting } from '../../foundation/catalog/core/resource-records.ts';
 import { canKeepDeleted, shareGuard, writeGuard } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
@@ -77,7 +78,7 @@ function createApi(
 ): QuotasApi['quotas'] {
   const view = catalogViewOf(catalog);
   return {
-    teams: () => view.list(teamRecords.prefix()).map(({ value }) => value.name),
+    teams: () => view.listReadable(teamRecords.prefix()).map(({ value }) => value.name),
     async statusOf(teams) {
       const stacks = namesByTeam(view, 'stack');
       const namespaces = namesByTeam(view, 'namespace');
@@ -85,8 +86,11 @@ function createApi(
       for (const team of teams) {
         const imageBytes = await imageStorage(namespaces.get(team) ?? []);
         const owned = stacks.get(team) ?? [];
-        const used = { ...stacksDemand(view, owned), ...resourceUsage(view, owned), imageBytes };
-        statuses.push({ team, ...view.get(quotaRecords.key(team)), used });
+        const statusOf = () => {
+          const used = { ...stacksDemand(view, owned), ...resourceUsage(view, owned), imageBytes };
+          return { team, ...view.get(quotaRecords.key(team)), used };
+        };
+        statuses.push(...(teams.length === 1 ? [statusOf()] : mapReadable([team], statusOf)));
       }
       return statuses;
     },

@@ -5,6 +5,7 @@ import { isCopyName, RELEASE_COMMAND_SUFFIX } from '../../../protocol/stacks/int
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { ifReadable, mapReadable } from '../../foundation/catalog/core/reading.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
@@ -122,7 +123,7 @@ export class UsageRecorder {
     const lastRuns = new Map([...spans].map(([key, span]) => [key.split(' ')[0], { ...span, key }]));
     for (const container of running) {
       const { id, stack, app, startedAt = '' } = container;
-      const team = ownerOf(catalogViewOf(catalog), 'stack', stack);
+      const team = ifReadable(() => ownerOf(catalogViewOf(catalog), 'stack', stack), undefined);
       if (team === undefined) continue;
       const rates: Span['rates'] = [
         (container.memoryLimitBytes ?? container.memoryBytes) / MiB,
@@ -153,7 +154,7 @@ export class UsageRecorder {
 
   async #storageSpans(fromMs: number, toMs: number): Promise<Span[]> {
     const records = catalogViewOf(this.#deps.catalog);
-    const spans = [...namesByTeam(records, 'stack')].flatMap(([team, stacks]) =>
+    const spans = mapReadable(namesByTeam(records, 'stack'), ([team, stacks]) =>
       storageAndBuildSpans(records, stacks, { team, fromMs, toMs }),
     );
     for (const [team, namespaces] of namesByTeam(records, 'namespace')) {

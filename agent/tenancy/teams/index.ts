@@ -121,7 +121,7 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
     reconcile: () =>
       deps.steward.changeRows(TEAMS_STEWARD_KEY, () =>
         ownedRecords
-          .flatMap((kind) => records.list(kind.prefix()))
+          .flatMap((kind) => records.listReadable(kind.prefix()))
           .flatMap(({ key, value }) => (isOrphanItem(records, value) ? { key, value: undefined } : [])),
       ),
   });

@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { AcmeAccount, Certificate } from '../../../protocol/schemas/traffic/certificate.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { skippingView } from '../../foundation/catalog/core/reading.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
@@ -77,10 +79,18 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   let routeNames: readonly string[] = [];
   let domain: string | undefined;
   let names: ReadonlySet<string> = new Set();
-  const consoleNames = () => [catalog.get(consoleRecord.key())?.value.domain ?? []].flat();
+  const records = catalogViewOf(catalog);
+  // The certificates that are readable are served. Nothing is ordered or deleted without all records.
+  const readable = skippingView(records);
+  const consoleNames = (view = readable) => [view.get(consoleRecord.key())?.domain ?? []].flat();
   const dnsZones = () => deps.extensions.one(challengeDnsZones);
-  const inventory = () => readInventory(catalogViewOf(catalog), names, clock.nowMs(), dnsZones().list());
-  const served = new ServedCertificates({ ...deps, inventory });
+  const inventoryOf = (view: CatalogView) => readInventory(view, names, clock.nowMs(), dnsZones().list());
+  const inventory = () => {
+    // `names` lacks the name of the console while its record is unreadable.
+    consoleNames(records);
+    return inventoryOf(records);
+  };
+  const served = new ServedCertificates({ ...deps, inventory: () => inventoryOf(readable) });
   const meshCa = new MeshCa({ ...deps, inventory });
   const orders = new AcmeOrders({ ...deps, inventory, dnsZones });
 
@@ -89,7 +99,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   const updateNames = (): void => {
     const before = names;
     const canShare =
-      domain !== undefined && catalog.get(acmeRecord.key()) !== undefined && dnsZones().list().length > 0;
+      domain !== undefined && readable.get(acmeRecord.key()) !== undefined && dnsZones().list().length > 0;
     names = new Set(
       [...routeNames, ...(canShare ? [`*.${domain}`] : [])].filter(isServerName).sort().concat(consoleNames()),
     );
@@ -167,7 +177,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
       updateNames();
     },
     warnings() {
-      const current = inventory();
+      const current = inventoryOf(readable);
       return (name) => warningOf(current, name);
     },
     served: () => served.current,
@@ -186,13 +196,13 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     });
 
   const adds: Implementations<typeof certificatesModule.adds> = {
-    timedProblemCheck: () => findExpiring(inventory()),
+    timedProblemCheck: () => findExpiring(inventoryOf(readable)),
   };
   return {
     adds,
     services: { certificates, hostCertificates, meshCa, challengeDnsZonesChanged: () => dnsZonesChanged.emit() },
-    api: createApi(deps, inventory, meshCa),
-    metrics: [expiryGauge(() => listCertificates(inventory()))],
+    api: createApi(deps, () => inventoryOf(readable), meshCa),
+    metrics: [expiryGauge(() => listCertificates(inventoryOf(readable)))],
     init: () => void served.refresh(),
     stop: () => stopping.abort(),
   };

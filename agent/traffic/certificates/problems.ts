@@ -21,7 +21,7 @@ export function* findExpiring(inventory: Inventory): Generator<Finding> {
   const { uploads, view, nowMs } = inventory;
   for (const upload of uploads)
     if (nowMs >= Date.parse(upload.notAfter) - limits.expiryWarningMs) yield* aboutUpload(inventory, upload);
-  for (const { value: issued } of view.list(issuedRecords.prefix())) {
+  for (const { value: issued } of view.listReadable(issuedRecords.prefix())) {
     if (nowMs < warnAtMs(issued)) continue;
     if (issued.source === 'acme') yield* aboutAcme(inventory, issued);
     else if (isOnlyCertificate(inventory, issued)) yield describe(inventory, issued, []);

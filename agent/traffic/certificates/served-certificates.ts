@@ -61,7 +61,7 @@ export class ServedCertificates {
     const acmeThumbprint = inventory.acme && inventory.view.get(acmeAccountRecord.key())?.thumbprint;
     const isChallengePortNeeded = inventory.names.values().some((name) => usesAcme(inventory, name));
     const acmeTokens = inventory.view
-      .list(orderRecords.prefix())
+      .listReadable(orderRecords.prefix())
       .flatMap(({ value }) => value.token ?? [])
       .sort();
     const before = this.#current;

@@ -32,7 +32,7 @@ export function serveZones({ catalog, view, hostChanges, network, hostId: self, 
     );
     isServing = zones.length > 0 && view.isMember(self);
     if (!isServing) return undefined;
-    const challenges = catalog.list(dnsChallengeRecords.prefix()).map(({ value }) => value);
+    const challenges = catalog.listReadable(dnsChallengeRecords.prefix()).map(({ value }) => value);
     const unreported = new Set(view.memberIds().filter((hostId) => view.recordOf(hostId) === undefined));
     return desiredPublicDns({ self, zones, hosts: hosts(), challenges, served, unreported });
   };

@@ -2,6 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
+import { ifReadable, skippingView } from '../../foundation/catalog/core/reading.ts';
 import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
@@ -138,7 +139,8 @@ export function createIngressModule(base: IngressModuleDeps) {
     hashFor(stackIdOf(catalogViewOf(base.catalog), stack), routes);
 
   const api: IngressApi & AppHealthApi = {
-    appHealth: (app) => readAppHealth(base, catalogViewOf(catalog), app),
+    // An app whose other records are unreadable is still listed, with the state of its containers.
+    appHealth: (app) => readAppHealth(base, skippingView(catalogViewOf(catalog)), app),
     ingress: createIngressReader({
       ...deps,
       catalog: catalogViewOf(catalog),
@@ -209,7 +211,7 @@ export function createIngressModule(base: IngressModuleDeps) {
     adds,
     metrics: routeMetrics(monitor, table),
     // Before any module starts, so that the certificates module never acts on an empty list of names.
-    init: publishNames,
+    init: () => ifReadable(publishNames, undefined),
   };
 }
 

@@ -5,6 +5,7 @@ import { copyDetail, msg, toDetail } from '../../../protocol/messages/message.ts
 import type { Route, RouteOptions, RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import { ruleNamesOf } from '../../../protocol/traffic/route-policies.ts';
 import type { CommandTable, GuardContext } from '../../foundation/catalog/core/command.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { accept } from '../../foundation/catalog/core/verdict.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
@@ -132,7 +133,7 @@ export function createIngressReader({
     ];
     const routes = withPending(served);
     const nameRules = pending.length === 0 ? table().nameRules : nameRulesAmong(withPending(all));
-    const bypasses = [...Map.groupBy(routes, ({ stack }) => stack).values()].flatMap((each) =>
+    const bypasses = mapReadable(Map.groupBy(routes, ({ stack }) => stack).values(), (each) =>
       findBypasses(each, catalog),
     );
     const hosts = view.members().flatMap(({ hostId, status, labels }) => {

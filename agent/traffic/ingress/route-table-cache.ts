@@ -1,5 +1,6 @@
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { ifReadable } from '../../foundation/catalog/core/reading.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
 import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
@@ -23,7 +24,7 @@ export function routeTableCache(catalog: Catalog) {
           (hasCrossedBin(key.slice(stackRecords.prefix().length)) ||
             cached?.all.some(({ isOfFork }) => isOfFork) === true));
   catalog.onChange((keys) => {
-    if (!keys.some(affectsTable)) return;
+    if (!keys.some((key) => ifReadable(() => affectsTable(key), true))) return;
     cached = undefined;
     tableChanged.emit();
   });

@@ -105,6 +105,7 @@ export class AppAddresses {
     const owner = { appUid, ...(role && { role }) };
     const winner = this.winnerFor(record, role);
     if (winner !== undefined && ownerOf(winner) === ownerOf(owner)) return undefined;
+    this.#allocations.requireAll();
     const range = rangeOf(catalog);
     const has = (each: string) => chosen.has(each) || this.#allocations.get(each).length > 0;
     const address = chooseAppAddress(range, ownerOf(owner), { has });

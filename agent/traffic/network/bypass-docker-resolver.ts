@@ -24,7 +24,7 @@ export async function bypassDockerResolver(
   signal: AbortSignal,
 ): Promise<void> {
   const subnet = controller.applied?.state.subnet;
-  if (subnet === undefined || catalog.list(teamRecords.prefix()).length === 0) return;
+  if (subnet === undefined || catalog.keys(teamRecords.prefix()).length === 0) return;
   const findNamespace = () => engine.networkNamespaceOf(engineId, signal);
   try {
     const namespacePath = await findNamespace();

@@ -1,5 +1,6 @@
 import type { AppAddress } from '../../../protocol/schemas/traffic/network.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import type { NetworkApi } from './api.ts';
@@ -41,9 +42,10 @@ export function createNetworkApi(
   return {
     networks: () => listNetworks(catalog),
     appAddresses: (stack, app) =>
-      catalog
-        .list(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack))
-        .flatMap(({ value }) => ((app ?? value.name) === value.name ? appAddressOf(value) : [])),
+      mapReadable(
+        catalog.listReadable(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack)),
+        ({ value }) => ((app ?? value.name) === value.name ? appAddressOf(value) : []),
+      ),
     checkNetwork: () => diagnostics.run(),
   };
 }

@@ -6,6 +6,7 @@ import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { allowListRecords, ownerRecords, teamRecords } from '../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { isUnreadableError } from '../../foundation/catalog/core/reading.ts';
 import type { AnyRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -32,7 +33,7 @@ import {
 } from './core/desired-state.ts';
 import { gapStartOf } from './core/gap.ts';
 import { hasOnlyMoreEndpoints } from './core/has-only-more-endpoints.ts';
-import { byId, keyOf, NO_APP, setAppState, splitState } from './core/network-model.ts';
+import { byId, keepContainers, keyOf, NO_APP, setAppState, splitState } from './core/network-model.ts';
 import type {
   AppNetworkState,
   NetworkApp,
@@ -137,7 +138,7 @@ export class DesiredApps {
         watchCatalog([ownerRecords, teamRecords, allowListRecords], () => this.#keysOn(hostId)),
         watchCatalog([linkRecords, ownerRecords, stackRecords], () => [
           ...this.#linked,
-          ...this.#endsOf(catalog.list(linkRecords.prefix()).map(({ value }) => value)),
+          ...this.#endsOf(catalog.listReadable(linkRecords.prefix()).map(({ value }) => value)),
         ]),
         watchCatalog([appRecords], (key) => [
           ...storedLinksOf(catalogViewOf(catalog), key.split('/')[1] ?? '').map(databaseKeyOf),
@@ -267,6 +268,28 @@ export class DesiredApps {
   }
 
   #compute(key: string): void {
+    try {
+      this.#computeFromCatalog(key);
+    } catch (error) {
+      if (isUnreadableError(error)) this.#dropGoneContainers(key);
+      throw error;
+    }
+  }
+
+  /** An app keeps its state while it waits for a record, except for the addresses that another container may get. */
+  #dropGoneContainers(key: string): void {
+    const before = this.states.get(key) ?? NO_APP;
+    const after = keepContainers(
+      before,
+      ({ id, hostId, stack, app, address, isHostMode }) =>
+        this.#listedOn(hostId, stack, app)?.some(
+          (each) => each.id === id && (isHostMode || each.address === address),
+        ) ?? true,
+    );
+    if (after !== before) this.#store(key, after);
+  }
+
+  #computeFromCatalog(key: string): void {
     const isCurrent = this.#current.has(key);
     const stale = this.#staleHosts.get(key) ?? new Set<HostId>();
     if (this.hosts.size === 0 || (isCurrent && !this.#staleHosts.has(key))) return;

@@ -74,7 +74,7 @@ export class LanLeases {
       hostId === calls.hostId
         ? !isInUse(containerId)
         : view.isEvicted(hostId) && view.stewardOf(networkRecords.key(network)) === calls.hostId;
-    const unused = catalog.list(lanLeaseRecords.prefix()).filter(({ value }) => isUnused(value));
+    const unused = catalog.listReadable(lanLeaseRecords.prefix()).filter(({ value }) => isUnused(value));
     if (unused.length > 0) await catalog.commit(catalog.draft(unused.map(({ key }) => ({ key, value: undefined }))));
   }
 

@@ -7,6 +7,7 @@ import { ownerOf } from '../../foundation/access/core/access.ts';
 import { teamCountOf } from '../../foundation/access/core/tenants.ts';
 import { ownerRecords, teamRecords } from '../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { mapReadable } from '../../foundation/catalog/core/reading.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { HostAbilities } from '../../foundation/hosts/core/host-abilities.ts';
 import type { HostChanges } from '../../foundation/hosts/host-changes.ts';
@@ -378,7 +379,7 @@ export class NetworkController implements NetworkHandle {
     const catalog = catalogViewOf(this.#deps.catalog);
     const dnsClients = this.#deps.dnsClients();
     if (teamCountOf(catalog) < 2) return { dnsClients };
-    const teams = this.#deps.attachedLocally().flatMap(({ address, stack }) => {
+    const teams = mapReadable(this.#deps.attachedLocally(), ({ address, stack }) => {
       const team = ownerOf(catalog, 'stack', stack);
       return address && team ? [[address, team] as const] : [];
     });

@@ -190,8 +190,7 @@ function createAppsApi(
   const { catalog, runner } = deps;
   return {
     apps: (stack) =>
-      catalog
-        .list(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack))
+      (stack === undefined ? catalog.listReadable(appRecords.prefix()) : catalog.list(appRecords.prefix(stack)))
         .filter(({ value }) => isListed(catalogViewOf(catalog), stack, value))
         .map(revisioned),
     app(stack, name) {

@@ -12,7 +12,7 @@ import { readStack } from './core/stacks.ts';
 
 export interface LocalDecisionDeps {
   readonly hostId: HostId;
-  readonly catalog: Pick<Catalog, 'get' | 'list'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'listReadable'>;
   readonly commandTable: CommandTable;
   readonly steward: Pick<Steward, 'refusalOf'>;
   readonly clock: Clock;

@@ -5,6 +5,7 @@ import type { AppOperationRecord, MoveOperationRecord } from '../../../protocol/
 import { DRAIN_DEADLINE_MAX_MS } from '../../../protocol/schemas/workloads/move.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { ifReadable } from '../../foundation/catalog/core/reading.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
@@ -61,13 +62,13 @@ export function appOperationKind({ catalog, view, clock }: Deps): OperationKind<
         containers.map((container) => ({ ...container, hostName: view.nameOf(container.hostId) })),
         {
           steward: view.stewardOf(stewardKey(record)),
-          deployment: deploymentOf(record),
+          deployment: ifReadable(() => deploymentOf(record), undefined),
           nameOf: (hostId) => view.host(hostId)?.name,
           deployOf: (version) => deployRefOf(records, { stack: record.stack, name: record.app }, version),
         },
       );
     },
-    canRetry: (record) => retryCommand(records, record) !== undefined,
+    canRetry: (record) => ifReadable(() => retryCommand(records, record) !== undefined, false),
     retry(record) {
       const command = retryCommand(records, record);
       if (command !== undefined) return command;

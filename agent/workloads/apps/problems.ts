@@ -170,7 +170,7 @@ function* findOthers(
 /** Returns the check that finds apps with missing, crashing or conflicting replicas, and rollouts that wait. */
 export function createAppCheck({ appHealth, replicaStates }: AppHealthApi & Pick<AppsApi, 'replicaStates'>) {
   return function* (state: CheckedState): Generator<Finding> {
-    for (const { value: app } of state.records.list(appRecords.prefix())) {
+    for (const { value: app } of state.records.listReadable(appRecords.prefix())) {
       if (app.state === 'deleting' || app.sleep !== undefined || isJob(app)) continue;
       const { stack, name } = app;
       const containers = state.view.containersOf(stack, name);

@@ -126,7 +126,7 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
   hostChanges.members.on(removeContainersIfEvicted);
   const applyOvercommit = (): void => {
     const labels = { ...view.recordOf(hostId)?.labels, ...view.addedLabelsOf(hostId) };
-    const clusters = deps.catalog.list(clusterRecords.prefix()).map(({ value }) => value);
+    const clusters = deps.catalog.listReadable(clusterRecords.prefix()).map(({ value }) => value);
     host.setCpuOvercommit(cpuOvercommitOf(labels, clusters));
   };
   watchRecords(deps.catalog, [clusterRecords, hostIntentRecords])(applyOvercommit);

@@ -46,7 +46,7 @@ const isCurrentCall = defineCall('secrets.is-current', {
 
 export interface SecretValuesDeps extends WithExtensions {
   readonly calls: Calls;
-  readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'listReadable' | 'record'>;
   readonly cipher: SecretCipher;
   readonly view: Pick<MeshView, 'stewardOf' | 'abilitiesOf' | 'uplinksOf' | 'assignmentsOn'>;
   readonly clock: Clock;

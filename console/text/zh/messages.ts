@@ -1348,6 +1348,7 @@ export const problemTitles: Readonly<Record<ErrorCode, string>> = {
   'not-ready': '该成员尚未就绪',
   'not-replicated': '没有第二个成员确认此更改',
   'not-stored': '更改无法写入磁盘',
+  'record-unreadable': '所依赖的记录无法读取',
   'catalog-full': '网络已无法记住更多内容',
   unplaceable: '无法放置全部副本',
   'image-not-found': '无法拉取镜像',

@@ -90,6 +90,7 @@ export const AuditVerification = Type.Object(
 export type AuditVerification = Type.Static<typeof AuditVerification>;
 
 const DEFAULT_RETENTION_DAYS = 90;
+export const RETENTION_DAYS_MAX = 3_650;
 
 export const auditSettings = resource('audit', {
   noun: 'audit retention',
@@ -98,7 +99,7 @@ export const auditSettings = resource('audit', {
   isPublic: true,
   examples: ['shoal setting set audit --retention-days 365'],
   fields: {
-    retentionDays: field(Type.Integer({ minimum: 1, maximum: 3_650 }), {
+    retentionDays: field(Type.Integer({ minimum: 1, maximum: RETENTION_DAYS_MAX }), {
       label: 'Days to keep entries',
       help: 'Every host permanently deletes older entries within an hour.',
       default: DEFAULT_RETENTION_DAYS,

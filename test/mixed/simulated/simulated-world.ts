@@ -154,6 +154,11 @@ export class SimulatedWorld implements World {
     return this.#resources.disposeAsync();
   }
 
+  /** The hosts behind the world, for a test that must reach into them. */
+  get mesh(): MemoryMesh {
+    return this.#mesh;
+  }
+
   nowMs(): number {
     return this.#mesh.clock.nowMs();
   }

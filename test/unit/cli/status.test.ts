@@ -25,7 +25,7 @@ test('restore show says how a worker rejoins', async () => {
     { hostId: 'b', name: 'office', worker: {} },
   ];
   const writes = [{ key: restoreRecord.key(), value: { hosts, isWaiting: true } }];
-  const restore = restoreStatus(overlay({ get: () => undefined, list: () => [] }, writes), []);
+  const restore = restoreStatus(overlay({ get: () => undefined, list: () => [], listReadable: () => [] }, writes), []);
   api.json('GET /v1', {}).json('GET /v1/restore', restore);
   const { stderr } = await shoal(api.url, ['agent', 'restore', 'show']);
   expect(stderr.match(/host add --worker --name \w+/g)).toEqual(['host add --worker --name office']);

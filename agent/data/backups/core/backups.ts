@@ -1,8 +1,9 @@
 import type { BackupRecord, MeshBackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
+import { ifReadable } from '../../../foundation/catalog/core/reading.ts';
 import type { RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
-import { keysUnder, valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
+import { keysUnder } from '../../../foundation/catalog/core/values-under.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { dropWrites } from '../../../storage/archives/core/drop-writes.ts';
@@ -23,15 +24,22 @@ const newestFirst = (a: AnyBackup, b: AnyBackup): number => compareText(b.id, a.
 
 /** Lists the backups of the whole mesh, newest first. */
 export const meshBackups = (view: CatalogView): MeshBackupRecord[] =>
-  [...valuesUnder(view, meshBackupRecords.prefix())].reverse();
+  view
+    .listReadable(meshBackupRecords.prefix())
+    .map(({ value }) => value)
+    .reverse();
 
 /** Lists the backups of a stack or of all stacks, newest first. One in a backup of the mesh counts only while that exists. */
 export const finishedBackups = (view: CatalogView, stack?: string): BackupRecord[] =>
-  [...valuesUnder(view, stack === undefined ? backupRecords.prefix() : backupRecords.prefix(stack))]
-    .filter(({ id, isOfMeshBackup }) => !isOfMeshBackup || view.get(meshBackupRecords.key(id)) !== undefined)
+  (stack === undefined ? view.listReadable(backupRecords.prefix()) : view.list(backupRecords.prefix(stack)))
+    .map(({ value }) => value)
+    .filter(
+      ({ id, isOfMeshBackup }) =>
+        !isOfMeshBackup || ifReadable(() => view.get(meshBackupRecords.key(id)) !== undefined, true),
+    )
     .sort(newestFirst);
 
-/** Lists the backups that a place has, with one record for each, newest first. */
+/** Lists the readable backups that a place has, with one record for each, newest first. */
 export const backupsIn = (view: CatalogView, place: string): AnyBackup[] =>
   [...meshBackups(view), ...finishedBackups(view).filter(({ isOfMeshBackup }) => !isOfMeshBackup)]
     .filter(({ places }) => places.includes(place))

@@ -2,7 +2,8 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { BackedUpVolume, BackupOrigin, BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import { keysUnder, valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
+import { ifReadable } from '../../../foundation/catalog/core/reading.ts';
+import { keysUnder } from '../../../foundation/catalog/core/values-under.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { lockHolderOf } from '../../../foundation/operations/core/locks.ts';
@@ -73,8 +74,10 @@ export type StackBackupPlan = ReturnType<typeof planStackBackup>;
 
 /** Lists the stacks that can be restored from a backup of the mesh. */
 export const stacksToBackUp = (view: CatalogView): string[] =>
-  [...valuesUnder(view, stackRecords.prefix())]
-    .flatMap(({ name, fork }) => (fork?.drill === undefined ? name : []))
+  keysUnder(view, stackRecords.prefix())
+    .map((key) => key.slice(stackRecords.prefix().length))
+    // The backup must try a stack whose record is unreadable, so that it says what it lacks.
+    .filter((stack) => ifReadable(() => view.get(stackRecords.key(stack))?.fork?.drill === undefined, true))
     .filter((stack) => [appRecords, volumeRecords].some((kind) => keysUnder(view, kind.prefix(stack)).length > 0));
 
 /** Returns the operation that is replacing the data of a volume. Until it ends, the definition may not match that data. */

@@ -15,20 +15,20 @@ const MISSED_MS = 6 * 3_600_000;
 
 /** Finds failed drills, and copies that they have left. A failure lasts until a drill passes, or a user turns drills off. */
 export function* findFailedDrills({ records }: CheckedState): Generator<Finding> {
-  for (const { stack } of records.list(drillRecords.prefix()).map(({ value }) => value)) {
+  for (const { stack } of records.listReadable(drillRecords.prefix()).map(({ value }) => value)) {
     const [last] = drillResultsOf(records, stack);
     const { drillsOffAt = '' } = records.get(scheduleKeyOf(stack)) ?? {};
     if (last?.problem && last.finishedAt > drillsOffAt && canDrill(records, stack))
       yield { kind: 'drill.failed', stack, message: msg('drills.failed', { stack, reason: fromDetail(last.problem) }) };
   }
-  for (const { name: copy, fork } of records.list(stackRecords.prefix()).map(({ value }) => value)) {
+  for (const { name: copy, fork } of records.listReadable(stackRecords.prefix()).map(({ value }) => value)) {
     const stack = fork && sourceOfLeftover(records, copy);
     if (stack) yield { kind: 'drill.leftover', stack, message: msg('drills.leftover', { stack }) };
   }
 }
 
 export function* findMissedDrills({ records, nowMs }: Pick<CheckedState, 'records' | 'nowMs'>): Generator<Finding> {
-  for (const stack of records.list(scheduleRecords.prefix()).map(({ key }) => stackIn(key))) {
+  for (const stack of records.listReadable(scheduleRecords.prefix()).map(({ key }) => stackIn(key))) {
     const dueMs = nextDrillMs(records, stack);
     const drill = runningDrillsOf(records).find((each) => each.stack === stack);
     const turn = findStep(drill?.steps ?? [], 'wait-for-drills');

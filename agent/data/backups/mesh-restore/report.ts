@@ -54,7 +54,7 @@ export async function buildReport(
   const record = records.get(offsiteRestoreRecord.key());
   if (record === undefined) throw new ShoalError('not-found', msg('backups.not-restored'));
   const unfinished = await unfinishedVolumes(deps, restorer, signal);
-  for (const { value: app } of records.list(appRecords.prefix()))
+  for (const { value: app } of records.listReadable(appRecords.prefix()))
     for (const deployment of app.state === 'active' ? app.deployments : []) {
       const finding = await checkDeployment(deps, app, deployment, signal);
       if (finding !== undefined) unfinished.push(itemOf('app', `${app.stack}/${app.name}`, finding));

@@ -4,6 +4,7 @@ import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { BackupSchedule } from '../../../../protocol/schemas/data/backups/schedule.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import { ifReadable, readStacks } from '../../../foundation/catalog/core/reading.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { commandCheck, commandReview } from '../../../foundation/catalog/extension-points.ts';
@@ -79,7 +80,6 @@ function describeSchedule(deps: SchedulesDeps, stack: string | undefined): Backu
   const { records, view } = deps;
   const { hostPaths = [] } = scheduleOf(records);
   const hostsOf = (name: string, app: string) => view.containersOf(name, app).map(({ hostId }) => view.nameOf(hostId));
-  const stacks = stack ? [stack] : records.list(stackRecords.prefix()).map(({ value }) => value.name);
   const nextMs = nextBackupMs(records, stack);
   const drillMs = stack ? nextDrillMs(records, stack) : Infinity;
   return {
@@ -88,7 +88,7 @@ function describeSchedule(deps: SchedulesDeps, stack: string | undefined): Backu
     ...(nextMs < Infinity && { nextAt: timestamp({ nowMs: nextMs }) }),
     ...(drillMs < Infinity && { nextDrillAt: timestamp({ nowMs: drillMs }) }),
     drills: stack ? drillResultsOf(records, stack) : [],
-    leftOut: stacks.flatMap((each) => leftOutOf(records, each, hostPaths, hostsOf)),
+    leftOut: readStacks(records, stackRecords, stack, (each) => leftOutOf(records, each, hostPaths, hostsOf)),
     notices: [...risksOf(deps, stack), ...roomNotes(deps, stack)].map((risk) => toDetail(risk, 1_024)),
   };
 }
@@ -105,7 +105,7 @@ export function createSchedulesModule(base: Omit<SchedulesDeps, 'records'>) {
     stacks: () =>
       union(
         ...[volumeRecords, scheduleRecords, drillRecords].map((kind) => catalog.keys(kind.prefix()).map(stackIn)),
-      ).filter((stack) => readStack(records, stack) && !isInBin(records, stack)),
+      ).filter((stack) => ifReadable(() => readStack(records, stack) && !isInBin(records, stack), false)),
     of: (stack) => describeSchedule(deps, stack),
   };
   const adds: Implementations<typeof schedulesModule.adds> = {

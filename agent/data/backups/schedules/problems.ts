@@ -11,7 +11,7 @@ import { stackIn, stateRecords } from './records.ts';
 export function downHostOf({ records, view }: Pick<CheckedState, 'records' | 'view'>, stack: string | undefined) {
   const copies = stack
     ? stackDataOf(records, stack).volumes.map(({ copy }) => copy)
-    : records.list(volumeRecords.prefix()).map(({ value }) => currentCopy(records, value.stack, value.name));
+    : records.listReadable(volumeRecords.prefix()).map(({ value }) => currentCopy(records, value.stack, value.name));
   return causeAmong(
     view,
     copies.map((copy) => copy?.hostId),
@@ -20,7 +20,7 @@ export function downHostOf({ records, view }: Pick<CheckedState, 'records' | 'vi
 
 /** Finds the schedules whose due backup is missing, or whose next one may not fit. Their controller records that, so an idle mesh need not repeat this check. */
 export function* findScheduleProblems({ records, view }: CheckedState): Generator<Finding> {
-  for (const stack of [undefined, ...records.list(stateRecords.prefix()).map(({ key }) => stackIn(key))]) {
+  for (const stack of [undefined, ...records.listReadable(stateRecords.prefix()).map(({ key }) => stackIn(key))]) {
     const { failure, lowRoom } = stateOf(records, stack);
     // Once the backup has failed, that problem says why.
     if (stack !== undefined && lowRoom !== undefined && failure === undefined)

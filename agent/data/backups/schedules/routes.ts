@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { BackupSchedule, BackupScheduleChange } from '../../../../protocol/schemas/data/backups/schedule.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import type { CatalogApi } from '../../../foundation/catalog/api.ts';
+import { mapReadable } from '../../../foundation/catalog/core/reading.ts';
 import { run } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import type { SchedulesApi } from './api.ts';
@@ -21,8 +22,8 @@ export const scheduleRoutes = defineRoutes<SchedulesApi & CatalogApi>('backups',
         return [platform.backupSchedules.of(wanted)];
       }
       const stacks = platform.backupSchedules.stacks().filter((stack) => request.may('read', { type: 'stack', stack }));
-      const ofMesh = request.may('backup.schedule', { type: 'mesh' }) ? [platform.backupSchedules.of()] : [];
-      return [...ofMesh, ...stacks.map((stack) => platform.backupSchedules.of(stack))];
+      const ofMesh = request.may('backup.schedule', { type: 'mesh' }) ? [undefined] : [];
+      return mapReadable([...ofMesh, ...stacks], (stack) => platform.backupSchedules.of(stack));
     },
     keyOf: ({ stack = '' }) => `/${stack}`,
   });

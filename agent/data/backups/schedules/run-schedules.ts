@@ -60,7 +60,7 @@ export function runSchedules(deps: SchedulesDeps): void {
       : [];
   const mayBeOverdue = () => [
     MESH,
-    ...catalog.list(stateRecords.prefix()).flatMap(({ key, value }) => (value.failure ? stackIn(key) : [])),
+    ...catalog.listReadable(stateRecords.prefix()).flatMap(({ key, value }) => (value.failure ? stackIn(key) : [])),
   ];
   controllers.define({
     name: 'backup-schedules',

@@ -1,7 +1,9 @@
 import { backupIdOf } from '../../../../protocol/ids.ts';
 import { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { BackupManifest } from '../../../../protocol/schemas/data/backups/manifest.ts';
+import { requireReadable } from '../../../foundation/catalog/core/reading.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
+import { backupRecords, meshBackupRecords } from '../../../storage/archives/records.ts';
 import { damaged } from '../archive.ts';
 import { backupKeyOf, backupsIn, backupWrite, scopeOfBackup } from '../core/backups.ts';
 import { runningBackups } from '../core/operations.ts';
@@ -25,6 +27,7 @@ export async function syncIndex(deps: BackupsDeps, name: string, signal: AbortSi
   const { repository, target } = openTarget(deps, name);
   const canDelete = ({ meshId }: { readonly meshId: string }) => meshId === deps.meshId && !target.isAppendOnly;
   // Read first, so that a backup that finishes meanwhile is not taken for one that is gone.
+  requireReadable(records, backupRecords, meshBackupRecords);
   const before = backupsIn(records, name);
   const deletions = records.list(backupDeletionRecords.prefix(name));
   const snapshots = await restic.snapshots(repository, signal);

@@ -4,12 +4,14 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { TargetWork } from '../../../../protocol/schemas/data/backups/maintenance.ts';
 import { isSequential } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
+import { requireReadable } from '../../../foundation/catalog/core/reading.ts';
 import { type Refused, refuse } from '../../../foundation/catalog/core/verdict.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { findStep } from '../../../foundation/operations/core/steps.ts';
 import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
 import { LONG_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { backupRecords, meshBackupRecords } from '../../../storage/archives/records.ts';
 import { backupsIn } from '../core/backups.ts';
 import { maintenanceOperations, runningBackups } from '../core/operations.ts';
 import { type BackupsDeps, openTarget, storeEach } from '../deps.ts';
@@ -54,6 +56,7 @@ async function prune(deps: BackupsDeps, target: string, signal: AbortSignal): Pr
   const refused = whyNotPrune(deps, target);
   if (refused !== undefined) throw new ShoalError(refused.code, refused.codedDetail);
   const { repository } = openTarget(deps, target);
+  requireReadable(records, backupRecords, meshBackupRecords);
   const known = backupsIn(records, target);
   const { kept, replaced } = sortLogSnapshots(records, snapshots, target, meshId);
   const others = snapshots.filter(({ id }) => !kept.has(id) && !replaced.has(id));
@@ -124,7 +127,7 @@ export function scheduleMaintenance(deps: BackupsDeps): void {
         state !== 'running' && kind.startsWith('backup') ? 'all' : [],
       ),
     ],
-    keys: () => records.list(targetRecords.prefix()).map(({ value }) => value.name),
+    keys: () => records.listReadable(targetRecords.prefix()).map(({ value }) => value.name),
     stewardKey: () => BACKUPS_STEWARD_KEY,
     requires: ['synced', 'resumed'],
     async reconcile(target, signal) {

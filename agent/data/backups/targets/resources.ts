@@ -2,6 +2,7 @@ import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { backupTargets } from '../../../../protocol/schemas/data/backup-target.ts';
 import { BACKUP_DETAIL_MAX } from '../../../../protocol/schemas/data/backups/backup.ts';
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import { ifReadable } from '../../../foundation/catalog/core/reading.ts';
 import type { ResourcesApi } from '../../../foundation/resources/api.ts';
 import { type HooksOf, invalidField, serveResource } from '../../../foundation/resources/serve-resource.ts';
 import { repositoryOf } from '../places/restic/target-keys.ts';
@@ -38,7 +39,7 @@ const targetHooks: HooksOf<typeof backupTargets, Platform> = {
     const { view } = platform.resources;
     const problems = targetProblems(view);
     return targets.map((target) => {
-      const { check } = targetStateOf(view, target.name);
+      const check = ifReadable(() => targetStateOf(view, target.name).check, undefined);
       return {
         ...target,
         ...(check?.failures === 0 && { checkedAt: check.at }),

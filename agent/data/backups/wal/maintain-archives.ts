@@ -61,7 +61,7 @@ export function maintainArchives(deps: WalDeps): void {
   const withPieces = (prefix: ReturnType<typeof walPieceRecords.prefix>) =>
     union(
       archiveKeysOf(deps),
-      records.list(prefix).map(({ value }) => `${value.stack}/${value.database}`),
+      records.listReadable(prefix).map(({ value }) => `${value.stack}/${value.database}`),
     );
   const ofStack = (key: string) =>
     withPieces(walPieceRecords.prefix(stackIn(key))).filter((each) => databaseOfKey(each).stack === stackIn(key));

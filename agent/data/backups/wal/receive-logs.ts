@@ -54,7 +54,7 @@ export function databaseOfKey(key: string): DatabaseId {
 export const archiveKeysOf = ({ records }: WalDeps): string[] =>
   union(
     listDatabases(records).flatMap(({ engine, stack, name }) => (engine === 'postgres' ? `${stack}/${name}` : [])),
-    records.list(walArchiveRecords.prefix()).map(({ value }) => `${value.stack}/${value.database}`),
+    records.listReadable(walArchiveRecords.prefix()).map(({ value }) => `${value.stack}/${value.database}`),
   );
 
 /** Returns the member that archives a database. It is neither the server's host nor draining, unless no other may keep the stack's backups. */

@@ -32,7 +32,8 @@ export class ServerPasswords {
   constructor(deps: DatabasesDeps) {
     this.#deps = deps;
     const { controllers, catalog, records, hostChanges, view } = deps;
-    const keysUnder = (prefix = databaseRecords.prefix()) => records.list(prefix).map(({ value }) => fullNameOf(value));
+    const keysUnder = (prefix = databaseRecords.prefix()) =>
+      records.listReadable(prefix).map(({ value }) => fullNameOf(value));
     const databasesAmong = (apps: Iterable<string>) => [...apps].filter((key) => this.#recordOf(key));
     controllers.define({
       name: 'database-passwords',

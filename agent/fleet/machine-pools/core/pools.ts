@@ -10,7 +10,8 @@ import {
 import { joinLabels } from '../../../foundation/hosts/core/join-labels.ts';
 import { machineRecords, poolRecords, poolStateRecords } from '../records.ts';
 
-export const poolsIn = (view: CatalogView): PoolRecord[] => view.list(poolRecords.prefix()).map(({ value }) => value);
+export const poolsIn = (view: CatalogView): PoolRecord[] =>
+  view.listReadable(poolRecords.prefix()).map(({ value }) => value);
 
 export const machinesOf = (view: CatalogView, pool: string): MachineRecord[] =>
   view.list(machineRecords.prefix(pool)).map(({ value }) => value);

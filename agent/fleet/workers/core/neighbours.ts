@@ -51,7 +51,7 @@ function find({ catalog, hosts, hostId: self, assignments }: WorkerScope): Neigh
     attachmentsOf(attached).filter((each) => isShared(stack, each));
 
   const ownKeys = new Set(own.map(keyOf));
-  const links = (own.length === 0 ? [] : catalog.list(linkRecords.prefix()))
+  const links = (own.length === 0 ? [] : catalog.listReadable(linkRecords.prefix()))
     .map(({ value }) => value)
     .filter(
       (link) =>

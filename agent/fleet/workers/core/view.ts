@@ -20,7 +20,7 @@ import type { ViewPart, ViewRecord } from './view-part.ts';
 const logsPart: ViewPart = {
   records: ({ catalog, hostId }) =>
     catalog
-      .list(logForwardRecords.prefix())
+      .listReadable(logForwardRecords.prefix())
       .filter(({ value }) => appsRunBy(catalog, hostId, forwardScopeOf(value)).length > 0)
       .map(({ key, value: { name, createdAt, updatedAt, ...rest } }) => ({
         key,

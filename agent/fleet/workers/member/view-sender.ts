@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Liveness } from '../../../../protocol/schemas/foundation/host.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { skippingView, UNREADABLE_MARK } from '../../../foundation/catalog/core/reading.ts';
 import type { KeyPrefix } from '../../../foundation/catalog/core/record-kind.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
@@ -83,8 +84,10 @@ export class ViewSender {
   }
 
   async #send(): Promise<void> {
-    const sources = this.#compute();
-    const sent = new Map<string, string>();
+    const unreadable = new Set<string>();
+    const sources = this.#compute(unreadable);
+    // A record may be missing only because the one that refers to it is unreadable.
+    const sent = new Map(unreadable.size > 0 ? this.#sent : []);
     const changed = sources.flatMap((source) => {
       const fingerprint = `${source.key.startsWith('catalog/') ? source.stamp : ''} ${digestOf(source.value)}`;
       const before = this.#sent.get(source.key);
@@ -124,10 +127,11 @@ export class ViewSender {
     });
   }
 
-  #compute(): Source[] {
+  /** The worker is told which of its records are unreadable, so that it waits for them as a member does. */
+  #compute(unreadable: Set<string>): Source[] {
     const { view, mesh, calls } = this.#deps;
     const read = new Set<string>();
-    const { records, hosts } = workerView(scopeOf(this.#recording(read), this.#worker));
+    const { records, hosts } = workerView(scopeOf(this.#recording(read, unreadable), this.#worker));
     const sources: Source[] = [];
     const noStamp = formatHlc({ ms: 0, counter: 0, author: calls.hostId });
     for (const record of records.values()) {
@@ -141,6 +145,10 @@ export class ViewSender {
       const value: StatusEntry = { status, incarnation };
       sources.push({ key: entryKey('status', hostId), stamp: STATUS_STAMPS[status], value });
     }
+    for (const record of unreadable.difference(records)) {
+      const key = entryKey('catalog', record);
+      sources.push({ key, stamp: this.#stampOf(key) || noStamp, value: JSON.parse(UNREADABLE_MARK) });
+    }
     for (const [hostId, record] of hosts) {
       const { incarnation = 0, sequence = 0 } = mesh.state.hosts.get(hostId)?.signed ?? {};
       const stamp = [incarnation, sequence].map((number) => String(number).padStart(16, '0')).join('-');
@@ -152,9 +160,9 @@ export class ViewSender {
     return sources;
   }
 
-  #recording(read: Set<string>): ScopeSource {
+  #recording(read: Set<string>, unreadable: Set<string>): ScopeSource {
     const { view } = this.#deps;
-    const catalog = catalogViewOf(this.#deps.catalog);
+    const catalog = skippingView(catalogViewOf(this.#deps.catalog), (key) => unreadable.add(key));
     const noted = <Name extends string>(name: Name): Name => {
       read.add(name);
       return name;
@@ -167,6 +175,7 @@ export class ViewSender {
       catalog: {
         get: (key) => catalog.get(noted(key)),
         list: (prefix) => catalog.list(underPrefix(prefix)),
+        listReadable: (prefix) => catalog.listReadable(underPrefix(prefix)),
         keys: (prefix) => this.#deps.catalog.keys(underPrefix(prefix)),
         runningOperations: () => {
           underPrefix(operationRecords.prefix());

@@ -13,6 +13,7 @@ import type {
 } from '../../../../protocol/schemas/tenancy/team.ts';
 import { deletedStackAt, wasOwnedBy } from '../../catalog/core/deleted-stacks.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
+import { ifReadable, mapReadable } from '../../catalog/core/reading.ts';
 import { stackAt } from '../../catalog/core/stack-id.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { memberRecords, ownerRecords, teamRecords } from '../records.ts';
@@ -30,8 +31,11 @@ type Records = Pick<CatalogView, 'get' | 'stackIdOf'>;
 const allowed: AccessVerdict = { ok: true };
 const forbidden = (reason: Message): AccessVerdict => ({ ok: false, code: 'forbidden', reason });
 
-/** Decides whether an actor may perform an action. All access checks go through this function. */
-export function may(actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict {
+/** Decides whether an actor may perform an action. All access checks go through this function. An unreadable record denies. */
+export const may = (actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict =>
+  ifReadable(() => decide(actor, action, resource, records), undefined) ?? forbidden(msg('access.record-unreadable'));
+
+function decide(actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict {
   const withheld = refuseSuspended(actor, action) ?? refuseRestricted(actor, action, resource, records);
   if (withheld !== undefined) return withheld;
   if (actor.scope === 'registry' && !isRegistryAction(action)) return forbidden(msg('access.registry-only'));
@@ -134,12 +138,15 @@ export function teamOfRecord(records: Records, record: OwnerRecord | undefined):
   return follow(follow(record))?.team;
 }
 
-/** Lists the things of one kind, or of all, that a team owns. */
+/** Lists the things of one kind, or of all, that a team owns. It leaves out those whose owner is unreadable. */
 export const listOwners = (view: CatalogView, kind?: OwnedKind): Ownership[] =>
-  view.list(kind === undefined ? ownerRecords.prefix() : ownerRecords.prefix(kind)).flatMap(({ value }) => {
-    const team = teamOfRecord(view, value);
-    return team === undefined ? [] : { ...value, team };
-  });
+  mapReadable(
+    view.listReadable(kind === undefined ? ownerRecords.prefix() : ownerRecords.prefix(kind)),
+    ({ value }) => {
+      const team = teamOfRecord(view, value);
+      return team === undefined ? [] : { ...value, team };
+    },
+  );
 
 const roleIn = (actor: Actor, team: string | undefined): TeamRole | undefined =>
   actor.teams?.find((each) => each.team === team)?.role;

@@ -1,12 +1,13 @@
 import type { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
+import { keysUnder } from '../../catalog/core/values-under.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { accessTokenRecords, teamRecords } from '../records.ts';
 import { ownerOf } from './access.ts';
 import { accessTokenIdOf } from './token-actor.ts';
 import { findUser } from './users.ts';
 
-export const teamCountOf = (view: CatalogView): number => view.list(teamRecords.prefix()).length;
+export const teamCountOf = (view: CatalogView): number => keysUnder(view, teamRecords.prefix()).length;
 
 /** A robot counts for the user who created it, so that more robots give no larger share. That of a mesh admin has its own. */
 function userOf(view: CatalogView, actor: Actor): string {

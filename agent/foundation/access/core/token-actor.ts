@@ -21,7 +21,7 @@ export const isExpired = ({ expiresAt }: { readonly expiresAt?: string | undefin
 
 /** Returns the robots that have a mesh role, including expired ones. */
 export const listMeshRobots = (view: CatalogView): readonly AccessTokenRecord[] =>
-  view.list(accessTokenRecords.prefix()).flatMap(({ value }) => (value.meshRole === undefined ? [] : value));
+  view.listReadable(accessTokenRecords.prefix()).flatMap(({ value }) => (value.meshRole === undefined ? [] : value));
 
 /** Returns the robot with a mesh role whose name is an actor's id. It reads all tokens, so look for a user first. */
 export const findMeshRobot = (view: CatalogView, name: string): AccessTokenRecord | undefined =>

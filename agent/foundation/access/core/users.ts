@@ -1,6 +1,7 @@
 import type { User } from '../../../../protocol/schemas/foundation/user.ts';
 import type { Membership, RoleInTeam } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
+import { mapReadable } from '../../catalog/core/reading.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { membershipRecords, userRecords, userRemovalRecords } from '../records.ts';
 
@@ -12,7 +13,7 @@ export function findUser(view: CatalogView, name: string): User | undefined {
 
 /** Returns all users, sorted by name. */
 export const listUsers = (view: CatalogView): readonly User[] =>
-  view.list(userRecords.prefix()).flatMap(({ value }) => findUser(view, value.name) ?? []);
+  mapReadable(view.listReadable(userRecords.prefix()), ({ value }) => findUser(view, value.name) ?? []);
 
 /** Checks that a membership was not given to an earlier user of the same name. */
 export const isCurrentMembership = (view: CatalogView, { user, userId }: Membership): boolean =>
@@ -21,7 +22,7 @@ export const isCurrentMembership = (view: CatalogView, { user, userId }: Members
 /** Returns a user's teams, with the role in each. */
 export const teamsOf = (view: CatalogView, user: string): readonly RoleInTeam[] =>
   view
-    .list(membershipRecords.prefix(user))
+    .listReadable(membershipRecords.prefix(user))
     .filter(({ value }) => isCurrentMembership(view, value))
     .map(({ value: { team, role } }) => ({ team, role }));
 

@@ -2,6 +2,7 @@ import type { OwnerRecord, TeamRecord } from '../../../../protocol/schemas/tenan
 import type { DeletedStack, UsedName } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import { hashHex } from '../../lib/core/hash.ts';
 import { compareText } from '../../lib/core/order.ts';
+import { ifReadable, unreadableUnder } from './reading.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
 import type { CatalogView } from './verdict.ts';
 
@@ -32,10 +33,13 @@ export const deletedStackAt = (view: Pick<CatalogView, 'get'>, id: string) =>
 export const wasOwnedBy = (deleted: DeletedStack, team: TeamRecord | undefined): boolean =>
   deleted.team === team?.name && deleted.teamCreatedAt === team?.createdAt;
 
+const withHash = (id: string, wanted: string, taken: string): string =>
+  `${wanted.slice(0, 54)}-${hashHex(`${id} ${taken}`).slice(0, 8)}`;
+
 /** Returns the name that a stack wants, or `NAME-HASH` if that is taken. */
 export function firstFreeName(id: string, wanted: string, isTaken: (name: string) => boolean): string {
   let name = wanted;
-  while (isTaken(name)) name = `${wanted.slice(0, 54)}-${hashHex(`${id} ${name}`).slice(0, 8)}`;
+  while (isTaken(name)) name = withHash(id, wanted, name);
   return name;
 }
 
@@ -50,22 +54,29 @@ function holderOf(view: Pick<CatalogView, 'get'>, name: string): TeamRecord | un
 /** Adds the names of the deleted stacks to those of the existing ones, by ID. Of two with one name, the later one keeps it. */
 export function withDeletedStacks(
   existing: ReadonlyMap<string, string>,
-  view: Pick<CatalogView, 'get' | 'list'>,
+  view: CatalogView,
 ): ReadonlyMap<string, string> {
   const nameById = new Map(existing);
   const taken = new Set(existing.values());
   const latestFirst = view
-    .list(DELETED_STACK_PREFIX)
+    .listReadable(DELETED_STACK_PREFIX)
     .map(({ value }) => value)
     .filter(({ name: id }) => !existing.has(id))
     .sort((a, b) => compareText(b.usedAt, a.usedAt));
   for (const deleted of latestFirst) {
-    const name = firstFreeName(deleted.name, deleted.lastName, (each) => {
-      const holder = holderOf(view, each);
-      return taken.has(each) || (holder !== undefined && !wasOwnedBy(deleted, holder));
-    });
+    const isHeldByOther = (name: string) => {
+      const holder = holderOf(view, name);
+      return holder !== undefined && !wasOwnedBy(deleted, holder);
+    };
+    const isTaken = (name: string) => taken.has(name) || ifReadable(() => isHeldByOther(name), true);
+    const name = firstFreeName(deleted.name, deleted.lastName, isTaken);
     nameById.set(deleted.name, name);
     taken.add(name);
+  }
+  // Without its record, a deleted stack may have been any team's.
+  for (const key of unreadableUnder(view, DELETED_STACK_PREFIX)) {
+    const id = key.slice(DELETED_STACK_PREFIX.length);
+    if (!nameById.has(id)) nameById.set(id, withHash(id, id.replace('.', '-'), id));
   }
   return nameById;
 }

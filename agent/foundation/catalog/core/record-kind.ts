@@ -12,6 +12,14 @@ export type RecordKey<T> = string & { readonly [valueAtKey]: T };
 /** A key prefix whose records all have values of type `T`. */
 export type KeyPrefix<T> = string & { readonly [valuesUnderPrefix]: T };
 
+/** What is known about an unreadable record. */
+export interface StandInFacts {
+  /** The last segment of its key. */
+  readonly id: string;
+  /** Checks whether a host has written any record. A worker never has, because members write for it. */
+  hasWritten(hostId: string): boolean;
+}
+
 /** What the catalog needs to know about any record kind. */
 export interface AnyRecordKind {
   /** The start of every key of this kind, such as `apps` or `settings/smtp`. */
@@ -25,6 +33,7 @@ export interface AnyRecordKind {
   readonly isDroppedByRestore?: boolean;
   /** True if the path of each key starts with a stack. The catalog stores the stack's ID in its place. */
   readonly isPerStack?: boolean;
+  readonly standIn?: ((facts: StandInFacts) => unknown) | undefined;
   owns(key: string): boolean;
   /** Checks that a value, which matches the schema, is stored under its own key. */
   belongsAt(key: string, value: unknown, sha256OfBase64: (base64: string) => string): boolean;
@@ -43,7 +52,7 @@ interface RecordKindOptions<S extends TSchema, Id extends readonly unknown[]> {
   readonly schema: S;
   /** Builds the rest of the key, after `name/`. Omit it for a kind with a single record, whose key is `name`. */
   readonly path?: (...id: Id) => string;
-  /** Returns the identity that a value states. A value stored under another key is ignored. Omit it to skip that check. */
+  /** Returns the identity that a value states. A value stored under another key is unreadable. Omit it to skip that check. */
   readonly idOf?: (value: Static<S>, sha256OfBase64: (base64: string) => string) => Readonly<NoInfer<Id>>;
   readonly topics?: readonly Topic[];
   readonly retention?: Retention;
@@ -51,6 +60,11 @@ interface RecordKindOptions<S extends TSchema, Id extends readonly unknown[]> {
   readonly finalState?: FinalState<Static<S>>;
   readonly isDroppedByRestore?: boolean;
   readonly isPerStack?: boolean;
+  /**
+   * Returns what `get` and `list` give for an unreadable record, instead of throwing. It must allow no more than any real value would.
+   * Set it only if the whole mesh would otherwise wait for one record. Writes are refused all the same.
+   */
+  readonly standIn?: (facts: StandInFacts) => Static<S>;
 }
 
 /** Declares a kind of catalog record. List the result in the `records` of its module. */
@@ -68,6 +82,7 @@ export function defineRecordKind<S extends TSchema, Id extends readonly unknown[
     isPerStack,
     ...(retention === undefined ? {} : { retention }),
     finalState: options.finalState as FinalState | undefined,
+    standIn: options.standIn,
     key,
     prefix: (...segments) => `${[name, ...segments].join('/')}/` as KeyPrefix<Static<S>>,
     owns: (text): text is RecordKey<Static<S>> => (path === undefined ? text === name : text.startsWith(start)),

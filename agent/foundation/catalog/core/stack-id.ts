@@ -1,6 +1,7 @@
 import { projectNameOf } from '../../../../protocol/compose/mapping/names.ts';
 import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { withDeletedStacks } from './deleted-stacks.ts';
+import { ifReadable } from './reading.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
 import type { CatalogView } from './verdict.ts';
 
@@ -11,8 +12,6 @@ export type StackId = string & { readonly [isStackId]: true };
 
 /** The prefix of the stacks' own records. The `apps` module declares their kind. */
 export const STACK_PREFIX = 'stacks/' as KeyPrefix<StackRecord>;
-
-type Reader = Pick<CatalogView, 'get' | 'list'>;
 
 /** Reads the record of a stack, for the modules that come before `apps`. */
 export const stackAt = (view: Pick<CatalogView, 'get'>, name: string) =>
@@ -28,23 +27,24 @@ export function freeStackId(name: string, taken: { has(id: string): boolean }): 
 /** Returns the name with which the stack of an ID was created. */
 export const firstNameOf = (id: string): string => id.replace(/\.\d+$/, '');
 
-const namesIn = (view: Reader) =>
-  withDeletedStacks(new Map(view.list(STACK_PREFIX).map(({ value }) => [value.id, value.name])), view);
+const namesIn = (view: CatalogView) =>
+  withDeletedStacks(new Map(view.listReadable(STACK_PREFIX).map(({ value }) => [value.id, value.name])), view);
 
 /** Returns the ID of a stack, or the ID that it will get if it does not exist yet. */
-export function stackIdOf(view: Reader, name: string): StackId {
-  const stack = stackAt(view, name);
-  if (stack !== undefined) return stack.id as StackId;
+export function stackIdOf(view: CatalogView, name: string): StackId {
+  // The key of an unreadable record still has the ID.
+  const id = ifReadable(() => stackAt(view, name)?.id, view.stackIdOf?.(name)) ?? stackAt(view, name)?.id;
+  if (id !== undefined) return id as StackId;
   const names = namesIn(view);
   return ([...names].find(([, each]) => each === name)?.[0] as StackId | undefined) ?? freeStackId(name, names);
 }
 
 /** Returns the Compose project of a stack, which is also the namespace of the images that it builds. A rename keeps it. */
-export const projectOfStack = (view: Reader, name: string): string => projectNameOf(stackIdOf(view, name));
+export const projectOfStack = (view: CatalogView, name: string): string => projectNameOf(stackIdOf(view, name));
 
 /** Returns the name of the stack with an ID, also of one that has been deleted. */
-export const stackNameOf = (view: Reader, id: string): string =>
-  stackAt(view, id)?.id === id ? id : (namesIn(view).get(id) ?? firstNameOf(id));
+export const stackNameOf = (view: CatalogView, id: string): string =>
+  ifReadable(() => stackAt(view, id)?.id, id) === id ? id : (namesIn(view).get(id) ?? firstNameOf(id));
 
 type Version = Partial<Pick<StackRecord, 'name' | 'createdAt' | 'lastRename'>>;
 

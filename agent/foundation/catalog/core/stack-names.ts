@@ -65,6 +65,11 @@ export class StackNames {
     return this.idOf(name) === id ? start + name + storedKey.slice(match.length) : undefined;
   }
 
+  /** Returns the stack in a key, if its kind has one. */
+  stackIn(key: string): string | undefined {
+    return this.#stackInKey.exec(key)?.[2];
+  }
+
   /** Returns the stored form of a value. */
   byId<T>(schema: TSchema | undefined, value: T): T {
     return this.isEmpty || schema === undefined ? value : mapStackFields(schema, value, (name) => this.idOf(name));

@@ -15,14 +15,14 @@ export function* valuesUnder<T>(view: CatalogView, prefix: KeyPrefix<T>): Genera
   }
 }
 
-/** Returns the writes that delete the matching records, up to `DELETES_MAX`. */
+/** Returns the writes that delete the matching records, up to `DELETES_MAX`. An unreadable record stays. */
 export const deleteWhere = <T>(
   view: CatalogView,
   prefix: KeyPrefix<T>,
   matches: (value: T) => boolean,
 ): readonly Write[] =>
   view
-    .list(prefix)
+    .listReadable(prefix)
     .filter(({ value }) => matches(value))
     .slice(0, DELETES_MAX)
     .map(({ key }) => ({ key, value: undefined }));

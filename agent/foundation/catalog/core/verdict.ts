@@ -9,8 +9,12 @@ import type { KeyPrefix, RecordKey } from './record-kind.ts';
 
 /** The steward's copy of the catalog, as pure decisions read it. Values are parsed, and lists are sorted by key. */
 export interface CatalogView {
+  /** Returns undefined only if the record is absent. @throws UnreadableRecordError */
   get<T>(key: RecordKey<T>): T | undefined;
+  /** Returns all records under a prefix. @throws UnreadableRecordError */
   list<T>(prefix: KeyPrefix<T>): readonly { readonly key: RecordKey<T>; readonly value: T }[];
+  /** Leaves out the unreadable records. Never conclude from it that something is unused, free or allowed. */
+  listReadable<T>(prefix: KeyPrefix<T>): readonly { readonly key: RecordKey<T>; readonly value: T }[];
   /** See `keysUnder`. */
   readonly keys?: ((prefix: KeyPrefix<unknown>) => readonly string[]) | undefined;
   /** Does what `stackIdOf` does, without reading all stacks. */
@@ -43,6 +47,8 @@ export interface Write {
   readonly isDecisive?: boolean;
   /** Marks a deletion that is never undone, even if an app refers to the record. */
   readonly isFinal?: boolean;
+  /** Lets the write replace or delete an unreadable record. Only a migration, or an admin who deletes that record, may set it. */
+  readonly replacesUnreadable?: boolean;
 }
 
 /** An accepted command. Its writes are applied atomically. */

@@ -19,7 +19,7 @@ export function putCluster(command: CommandOf<'cluster.put'>, view: CatalogView,
   if (fieldErrors.length > 0) return refuse('invalid-request', msg('hosts.selector-invalid'), fieldErrors);
   const key = clusterRecords.key(command.cluster);
   const before = readCluster(view, command.cluster);
-  if (before === undefined && view.list(clusterRecords.prefix()).length >= limits.clusters) {
+  if (before === undefined && view.listReadable(clusterRecords.prefix()).length >= limits.clusters) {
     return refuse('conflict', msg('hosts.too-many-clusters', { max: limits.clusters }));
   }
   const { cpuOvercommit: ratioBefore = 1, ...kept }: Omit<Cluster, 'selector'> = before ?? {

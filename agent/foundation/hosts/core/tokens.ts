@@ -29,12 +29,12 @@ export function createToken(command: CommandOf<'token.create'>, view: CatalogVie
   const { labels, zone, cluster, worker, team, name } = command;
   if (name !== undefined && !worker) return refuseField('invalid-request', '/name', msg('workers.name-needs-worker'));
   const stale = staleTokens(view, context.nowMs);
-  if (view.list(tokenRecords.prefix()).length - stale.length >= limits.joinTokens) {
+  if (view.listReadable(tokenRecords.prefix()).length - stale.length >= limits.joinTokens) {
     const days = limits.operationRetentionMs / DAY_MS;
     return refuse('conflict', msg('hosts.too-many-tokens', { max: limits.joinTokens, days }));
   }
   const ofTeam = view
-    .list(tokenRecords.prefix())
+    .listReadable(tokenRecords.prefix())
     .filter(({ key, value }) => value.team === team && !stale.some((each) => each.key === key));
   if (team !== undefined && ofTeam.length >= TEAM_TOKENS_MAX)
     return refuse('quota-exceeded', msg('workers.too-many-tokens', { team, max: TEAM_TOKENS_MAX }));
@@ -62,7 +62,7 @@ export function createToken(command: CommandOf<'token.create'>, view: CatalogVie
 function staleTokens(view: CatalogView, nowMs: number): Write[] {
   const expiredBefore = new Date(nowMs - limits.operationRetentionMs).toISOString();
   return view
-    .list(tokenRecords.prefix())
+    .listReadable(tokenRecords.prefix())
     .filter(({ value }) => value.expiresAt < expiredBefore)
     .map(({ key }) => ({ key, value: undefined }));
 }

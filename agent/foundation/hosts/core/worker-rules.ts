@@ -61,7 +61,11 @@ export function mayRunOn(view: Pick<CatalogView, 'get'>, hostId: HostId, workloa
 export type AppFilter = { readonly [Field in 'stack' | 'app' | 'appUid']?: string | undefined };
 
 /** Returns the apps that a worker runs, or has run recently. An app can appear several times. */
-export const appsRunBy = (view: Pick<CatalogView, 'list'>, hostId: HostId, filter: AppFilter = {}): PastAssignment[] =>
-  [...view.list(assignmentRecords.prefix(hostId)), ...view.list(pastAssignmentRecords.prefix(hostId))]
+export const appsRunBy = (
+  view: Pick<CatalogView, 'listReadable'>,
+  hostId: HostId,
+  filter: AppFilter = {},
+): PastAssignment[] =>
+  [...view.listReadable(assignmentRecords.prefix(hostId)), ...view.listReadable(pastAssignmentRecords.prefix(hostId))]
     .map(({ value }) => value)
     .filter((each) => (['stack', 'app', 'appUid'] as const).every((key) => each[key] === (filter[key] ?? each[key])));

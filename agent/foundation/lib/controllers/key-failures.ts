@@ -42,7 +42,10 @@ export class KeyFailures {
     const count = (before?.count ?? 0) + 1;
     const sinceMs = before?.sinceMs ?? nowMs;
     const isBug = before?.isBug === true || !(error instanceof ShoalError);
-    const isLasting = nowMs - sinceMs >= LASTING_MS;
+    const isLong = nowMs - sinceMs >= LASTING_MS;
+    // An unreadable record is reported itself, once for all the keys that wait for it.
+    const isWaiting = error instanceof ShoalError && error.outage === 'record';
+    const isLasting = isLong && (!isWaiting || before?.isLasting === true);
     const failure = { controller, key, reason: messageOfError(error), count, sinceMs, isLasting, isBug };
     this.#byKey.set(key, failure);
     this.total += 1;
@@ -50,7 +53,7 @@ export class KeyFailures {
       log[isBug ? 'error' : 'warn']({ controller, key, error }, 'a controller failed; will retry');
     if (isLasting && !before?.isLasting) onLasting?.(failure, false);
     const delayMs = backoffMs(count, retry.firstMs, retry.maxMs) * (1 - JITTER * clock.random());
-    return Math.ceil(isLasting ? delayMs : Math.min(delayMs, sinceMs + LASTING_MS - nowMs));
+    return Math.ceil(isLong ? delayMs : Math.min(delayMs, sinceMs + LASTING_MS - nowMs));
   }
 
   clear(key: string): void {

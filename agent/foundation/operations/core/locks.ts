@@ -28,7 +28,7 @@ export function lockOf(own: string | undefined, text: string): Lock {
 /** Lists the running operations. A view without an index is searched. */
 export const runningOperationsOf = (view: CatalogView): readonly OperationRecord[] =>
   view.runningOperations?.() ??
-  view.list(operationRecords.prefix()).flatMap(({ value }) => (value.state === 'running' ? value : []));
+  view.listReadable(operationRecords.prefix()).flatMap(({ value }) => (value.state === 'running' ? value : []));
 
 type KindOf = (
   record: OperationRecord,

@@ -4,10 +4,11 @@ import type { ResourceId, ResourceKind, ResourceTypes, TypeOf } from '../../../.
 import { hasDefaults, pathOf } from '../../../../protocol/resources/resource.ts';
 import { teamRecords } from '../../access/records.ts';
 import type { Resource } from '../../catalog/core/permission.ts';
+import { mapReadable } from '../../catalog/core/reading.ts';
 import { readSetting, resourceRecords } from '../../catalog/core/resource-records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 
-type Records = Pick<CatalogView, 'get' | 'list'>;
+type Records = Pick<CatalogView, 'get' | 'list' | 'listReadable'>;
 type AnyRecord = ResourceTypes['record'];
 
 /** Returns what an actor needs a permission on to use an item. */
@@ -32,7 +33,9 @@ export function findRecord<K extends ResourceKind>(
 /** Returns the records of all items of a kind. */
 export function listRecords<K extends ResourceKind>(view: Records, kind: K): TypeOf<K, 'record'>[] {
   if (kind.collection === undefined) return [findRecord(view, kind)].filter((record) => record !== undefined);
-  return view.list(resourceRecords(kind).prefix()).flatMap(({ value }) => (isOrphanItem(view, value) ? [] : [value]));
+  return mapReadable(view.listReadable(resourceRecords(kind).prefix()), ({ value }) =>
+    isOrphanItem(view, value) ? [] : [value],
+  );
 }
 
 /** Returns what the API may say about a record. */

@@ -12,6 +12,7 @@ import { outlastsExpiry } from '../../access/core/token-expiry.ts';
 import { accessTokenRecords } from '../../access/records.ts';
 import { overlay } from '../../catalog/core/overlay.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
+import { ifReadable } from '../../catalog/core/reading.ts';
 import { deleteWhere } from '../../catalog/core/values-under.ts';
 import {
   accept,
@@ -39,7 +40,7 @@ const tokenView = ({
 /** Returns the valid tokens, and those that have expired while they were in use. */
 const keptTokens = (view: CatalogView, nowMs: number): readonly AccessTokenRecord[] =>
   view
-    .list(accessTokenRecords.prefix())
+    .listReadable(accessTokenRecords.prefix())
     .flatMap(({ value }) => (isInEffect(view, value, nowMs) || outlastsExpiry(view, value) ? value : []));
 
 /** Returns the session that authenticated an actor. Personal tokens and robots have none. */
@@ -63,7 +64,7 @@ export function tokensVisibleTo(view: CatalogView, actor: Actor, nowMs: number):
   return keptTokens(view, nowMs)
     .filter((token) => canSeeToken(view, actor, token))
     .map((token) => {
-      const origin = view.get(sessionOriginRecords.key(token.userId ?? '', token.id));
+      const origin = ifReadable(() => view.get(sessionOriginRecords.key(token.userId ?? '', token.id)), undefined);
       return {
         ...tokenView(token),
         ...(origin && { address: origin.address }),

@@ -51,7 +51,7 @@ function isUsable(view: CatalogView, invitation: InvitationRecord, nowMs: number
 }
 
 const usableInvitations = (view: CatalogView, nowMs: number): readonly InvitationRecord[] =>
-  view.list(invitationRecords.prefix()).flatMap(({ value }) => (isUsable(view, value, nowMs) ? value : []));
+  view.listReadable(invitationRecords.prefix()).flatMap(({ value }) => (isUsable(view, value, nowMs) ? value : []));
 
 /** Returns the unused links that an actor may see and revoke. */
 export const invitationsManagedBy = (view: CatalogView, actor: Actor, nowMs: number): readonly Invitation[] =>

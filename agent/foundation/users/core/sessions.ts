@@ -8,6 +8,7 @@ import { isExpired } from '../../access/core/token-actor.ts';
 import { outlastsExpiry } from '../../access/core/token-expiry.ts';
 import { findUser, listUsers } from '../../access/core/users.ts';
 import { accessTokenRecords, lastSignInRecords, secondFactorRecords, tokenUseRecords } from '../../access/records.ts';
+import { ifReadable } from '../../catalog/core/reading.ts';
 import { readSetting } from '../../catalog/core/resource-records.ts';
 import { deleteWhere } from '../../catalog/core/values-under.ts';
 import {
@@ -46,7 +47,7 @@ export function startSession(
     createdBy: user.name,
   };
   const surplus = view
-    .list(accessTokenRecords.prefix())
+    .listReadable(accessTokenRecords.prefix())
     .filter(({ value }) => value.type === 'session' && value.userId === user.id)
     .sort((a, b) => compareText(b.value.createdAt, a.value.createdAt))
     .slice(limits.sessionsPerUser - 1)
@@ -79,8 +80,14 @@ export function originWrites(view: CatalogView, session: string, address: string
 
 /** Returns the writes that delete the expired tokens that are no problem, and the uses of tokens that are gone. */
 export const expiredTokens = (view: CatalogView, { nowMs }: DecideContext): readonly Write[] => [
-  ...deleteWhere(view, accessTokenRecords.prefix(), (token) => isExpired(token, nowMs) && !outlastsExpiry(view, token)),
-  ...deleteWhere(view, tokenUseRecords.prefix(), ({ id }) => view.get(accessTokenRecords.key(id)) === undefined),
+  ...deleteWhere(
+    view,
+    accessTokenRecords.prefix(),
+    (token) => isExpired(token, nowMs) && !ifReadable(() => outlastsExpiry(view, token), true),
+  ),
+  ...deleteWhere(view, tokenUseRecords.prefix(), ({ id }) =>
+    ifReadable(() => view.get(accessTokenRecords.key(id)) === undefined, false),
+  ),
 ];
 
 /** Signs in a user whose password matched `passwordHash`, unless the password has changed since. */

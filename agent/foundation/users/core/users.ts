@@ -91,7 +91,7 @@ export function deleteUser(
 }
 
 const teamsOwnedBy = (view: CatalogView, name: string) =>
-  view.list(teamRecords.prefix()).filter(({ value }) => value.owner === name);
+  view.listReadable(teamRecords.prefix()).filter(({ value }) => value.owner === name);
 
 const isLastAdmin = (view: CatalogView, user: User): boolean =>
   user.role === 'admin' && !listUsers(view).some(({ id, role }) => role === 'admin' && id !== user.id);

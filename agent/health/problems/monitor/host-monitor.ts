@@ -6,6 +6,7 @@ import { type AlertReport, alertLimits, HostAlerts } from '../../../../protocol/
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { ifReadable, isUnreadableError } from '../../../foundation/catalog/core/reading.ts';
 import { describeFailure } from '../../../foundation/hosts/controller-health.ts';
 import { fairShare } from '../../../foundation/lib/core/fair-share.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
@@ -97,14 +98,15 @@ export class HostMonitor {
     const readings = [
       ...(disks.status === 'fulfilled' ? disks.value : []),
       ...(await this.#readHostMemory()),
-      ...(await this.#readBucket()),
+      ...(await this.#readBucket().catch((error: unknown) => (isUnreadableError(error) ? [] : Promise.reject(error)))),
       ...this.#readControllers(),
       ...this.#readReplicas(name),
       ...this.#routeReadings(),
     ];
     this.#latches = nextLatches(this.#withoutMoved(), readings, clock.monotonicMs());
     // The host's own alerts take their turn apart from those of the mesh admins' apps.
-    const teamOf = (stack?: string) => stack && (ownerOf(catalogViewOf(catalog), 'stack', stack) ?? '');
+    const teamOf = (stack?: string) =>
+      stack && (ifReadable(() => ownerOf(catalogViewOf(catalog), 'stack', stack), undefined) ?? '');
     const raised = fairShare(raisedIn(this.#latches), ({ app }) => teamOf(app?.stack), alertLimits.perHost);
     const failing = localErrorRates().filter((each) => isElevated(each, this.#appOf(each.route)));
     const routes = fairShare(failing, ({ route }) => teamOf(route.stack), alertLimits.routesPerHost);
@@ -150,7 +152,7 @@ export class HostMonitor {
 
   #appOf({ stack, app }: { readonly stack: string; readonly app: string }) {
     const key = appRecords.key(stack, app);
-    const known = this.#apps.get(key) ?? this.#deps.catalog.get(key)?.value;
+    const known = this.#apps.get(key) ?? ifReadable(() => this.#deps.catalog.get(key)?.value, undefined);
     if (known !== undefined) this.#apps.set(key, known);
     return known;
   }

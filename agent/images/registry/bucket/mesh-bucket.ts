@@ -4,6 +4,7 @@ import { parseResolvedImage, upstreamOf } from '../../../../protocol/images/imag
 import { msg } from '../../../../protocol/messages/message.ts';
 import { imagesOf } from '../../../../protocol/workloads/extra-containers.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
+import { ifReadable } from '../../../foundation/catalog/core/reading.ts';
 import type { Controllers } from '../../../foundation/lib/controllers/controller.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { versionRecords } from '../../../workloads/apps/records.ts';
@@ -48,7 +49,7 @@ export class MeshBucket implements BlobBucket {
     });
     const usesChanged = (): void => {
       this.#required = undefined;
-      if (objects.current() !== undefined) pins.wake();
+      if (ifReadable(() => objects.current() !== undefined, true)) pins.wake();
     };
     catalog.onChange((keys) => keys.some(versionRecords.owns) && usesChanged());
     images.onChange((repository) => {
@@ -63,13 +64,14 @@ export class MeshBucket implements BlobBucket {
   }
 
   canRead(digest: Digest): boolean {
-    const found = this.#deps.objects.find(digest);
+    const found = ifReadable(() => this.#deps.objects.find(digest), undefined);
     return found !== undefined && found.object.damage !== 'corrupt';
   }
 
   mayEvict(digest: Digest): boolean {
     const { objects, images } = this.#deps;
-    return objects.has(digest) && !this.#requiredBlobs().has(digest) && !images.privateBlobs().has(digest);
+    const isUnneeded = () => objects.has(digest) && !this.#requiredBlobs().has(digest);
+    return ifReadable(isUnneeded, false) && !images.privateBlobs().has(digest);
   }
 
   confirm(digest: Digest): Promise<number | undefined> {

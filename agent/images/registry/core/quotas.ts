@@ -24,7 +24,7 @@ export function putNamespace(command: CommandOf<'namespace.put'>, view: CatalogV
     const fieldErrors = [{ pointer: '/namespace', detail: msg('images.field-upstream-namespace') }];
     return refuse('invalid-request', msg('images.quota-on-upstream'), fieldErrors);
   }
-  if (view.get(key) === undefined && view.list(namespaceRecords.prefix()).length >= limits.namespaces) {
+  if (view.get(key) === undefined && view.listReadable(namespaceRecords.prefix()).length >= limits.namespaces) {
     return refuse('conflict', msg('images.too-many-namespaces', { max: limits.namespaces }));
   }
   const { quotaBytes = null, isPublic } = { ...view.get(key), ...command };

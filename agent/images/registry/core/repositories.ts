@@ -26,7 +26,7 @@ export function putRepository(
 ): Verdict {
   const key = repositoryRecords.key(command.repository);
   const before = view.get(key);
-  if (before === undefined && view.list(repositoryRecords.prefix()).length >= limits.repositories) {
+  if (before === undefined && view.listReadable(repositoryRecords.prefix()).length >= limits.repositories) {
     return refuse('conflict', msg('images.too-many-repositories', { max: limits.repositories }));
   }
   const immutableTags = command.immutableTags ?? before?.immutableTags ?? [];

@@ -103,7 +103,9 @@ export class Replicator implements ReplicationPlatform {
 
   list(isVisible: (repository: string) => boolean): readonly Replication[] {
     const { records } = this.#deps;
-    const visible = records.list(replicationRecords.prefix()).filter(({ value }) => isVisible(value.repository));
+    const visible = records
+      .listReadable(replicationRecords.prefix())
+      .filter(({ value }) => isVisible(value.repository));
     return visible.map(({ value }) => replicationView(records, value));
   }
 

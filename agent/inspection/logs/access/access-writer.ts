@@ -3,6 +3,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { skippingView, unreadableUnder } from '../../../foundation/catalog/core/reading.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { EventRecorder } from '../../../foundation/events/event-recorder.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
@@ -99,7 +100,9 @@ export class AccessWriter {
       this.#removedAtMs.delete(id);
       if (this.#routes.get(id)?.key === key) continue;
       // The proxy has been logging the first routes while the agent was down.
-      const createdAt = this.#hasSeenRoutes ? undefined : records.get(appRecords.key(stack, app))?.createdAt;
+      const createdAt = this.#hasSeenRoutes
+        ? undefined
+        : skippingView(records).get(appRecords.key(stack, app))?.createdAt;
       const notBeforeMs = Math.min(clock.nowMs(), createdAt === undefined ? Infinity : Date.parse(createdAt));
       const header = Buffer.from(`${headerLine(id, notBeforeMs)}\n`);
       this.#routes.set(id, { stack, app, key, header });
@@ -229,9 +232,10 @@ export class AccessWriter {
     const { records } = this.#deps;
     this.#teams ??= new Map(
       records
-        .list(appRecords.prefix())
-        .map(({ value }) => [logKeyOf(value.uid), ownerOf(records, 'stack', value.stack) ?? '']),
+        .listReadable(appRecords.prefix())
+        .map(({ value }) => [logKeyOf(value.uid), ownerOf(skippingView(records), 'stack', value.stack) ?? '']),
     );
-    return this.#teams.get(key);
+    // A log without an app is deleted, but it may be that of an unreadable one.
+    return this.#teams.get(key) ?? (unreadableUnder(records, appRecords.prefix()).length > 0 ? '' : undefined);
   }
 }

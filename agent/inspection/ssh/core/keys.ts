@@ -4,6 +4,7 @@ import type { SshKey, SshKeyRecord } from '../../../../protocol/schemas/inspecti
 import { findKeyOwner, ownerOfKey } from '../../../foundation/access/core/ssh-key-actor.ts';
 import { sshKeyRecords } from '../../../foundation/access/records.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
+import { ifReadable } from '../../../foundation/catalog/core/reading.ts';
 import { deleteWhere } from '../../../foundation/catalog/core/values-under.ts';
 import {
   accept,
@@ -22,9 +23,9 @@ const keyView = ({ ownerUid: _hidden, ...key }: SshKeyRecord): SshKey => key;
 /** Returns the keys that an actor may see and revoke: its own, or all for a mesh admin. A restricted token manages none. */
 export const keysManagedBy = (view: CatalogView, actor: Actor): readonly SshKey[] =>
   view
-    .list(sshKeyRecords.prefix())
+    .listReadable(sshKeyRecords.prefix())
     .filter(({ value }) => actor.role === 'admin' || (value.owner === actor.id && !actor.isDelegated))
-    .flatMap(({ value }) => (ownerOfKey(view, value.id) === undefined ? [] : keyView(value)));
+    .flatMap(({ value }) => (ifReadable(() => ownerOfKey(view, value.id) === undefined, false) ? [] : keyView(value)));
 
 /** Registers a key for the actor, and deletes the keys of owners that no longer exist. */
 export function addKey(
@@ -37,7 +38,8 @@ export function addKey(
   if (ownerUid === undefined) return refuse('forbidden', msg('users.session-required'));
   if (ownerOfKey(view, id) !== undefined) return refuse('already-exists', msg('ssh.key-exists'));
   if (
-    view.list(sshKeyRecords.prefix()).filter(({ value }) => value.ownerUid === ownerUid).length >= KEYS_PER_OWNER_MAX
+    view.listReadable(sshKeyRecords.prefix()).filter(({ value }) => value.ownerUid === ownerUid).length >=
+    KEYS_PER_OWNER_MAX
   ) {
     return refuse('conflict', msg('ssh.too-many-keys', { max: KEYS_PER_OWNER_MAX }));
   }

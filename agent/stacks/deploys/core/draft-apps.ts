@@ -3,6 +3,7 @@ import type { Container, Host } from '../../../../protocol/schemas/foundation/ho
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import { gpusOf } from '../../../../protocol/workloads/gpu-requests.ts';
 import { overlaps } from '../../../../protocol/workloads/system-paths.ts';
+import { ifReadable } from '../../../foundation/catalog/core/reading.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import {
   followsRelations,
@@ -106,7 +107,7 @@ function chooseHosts(
   // A restore removes the containers of these apps before it deploys anything.
   const isReplaced = (container: Container) =>
     companions.some(({ app }) => app.uid === container.appUid) ||
-    readApp(draft.before, container.stack, container.app)?.deployments.length === 0;
+    ifReadable(() => readApp(draft.before, container.stack, container.app)?.deployments.length === 0, false);
   const isLeaving = (container: Container) =>
     (container.stack === stack && leaving.includes(container.app)) || isReplaced(container);
   const seeded = (document.volumes ?? []).flatMap(({ name, seed, source }) => (seed || source ? name : []));

@@ -2,6 +2,7 @@ import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.t
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
+import { keysUnder } from '../../../foundation/catalog/core/values-under.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { baseName } from '../../../storage/volumes/core/mounts.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
@@ -48,9 +49,8 @@ export const volumesOf = (
 /** Lists the networks that are named after a stack, such as `shop--default`, and that have its owner. A rename keeps them. */
 export function networksNamedAfter(view: CatalogView, stack: string): string[] {
   const prefix = (forkOf(view, stack) ?? previewParentOf(view, stack)) ? stack : stackIdOf(view, stack);
-  return view
-    .list(networkRecords.prefix())
-    .map(({ value }) => value.name)
+  return keysUnder(view, networkRecords.prefix())
+    .map((key) => key.slice(networkRecords.prefix().length))
     .filter(
       (name) => isPreviewNetwork(prefix, name) && ownerOf(view, 'network', name) === ownerOf(view, 'stack', stack),
     );

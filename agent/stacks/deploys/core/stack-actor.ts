@@ -32,7 +32,7 @@ export function operationActor(view: CatalogView, { stack, actor: id, actorRole 
   const current = user
     ? userActor(view, user)
     : view
-        .list(accessTokenRecords.prefix())
+        .listReadable(accessTokenRecords.prefix())
         .flatMap(({ value }) =>
           value.type === 'robot' && value.team === team ? (tokenActor(view, value, nowMs) ?? []) : [],
         )

@@ -4,6 +4,7 @@ import type { FileListRef } from '../../../../protocol/schemas/data/backups/stor
 import type { BlobClaim } from '../../../../protocol/schemas/images/image.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
+import { ifReadable } from '../../../foundation/catalog/core/reading.ts';
 import { stackAt } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
@@ -40,8 +41,9 @@ function teamOf(view: CatalogView, { stack, stackCreatedAt, owner }: BackupOrigi
 export function quotaBytesOf(view: CatalogView, stacks: readonly string[]): number {
   const teams = new Set(stacks.map((stack) => ownerOf(view, 'stack', stack)));
   const counted = view
-    .list(backupRecords.prefix())
-    .filter(({ value }) => !value.isDefault && !value.isOfMeshBackup && teams.has(teamOf(view, value)));
+    .listReadable(backupRecords.prefix())
+    .filter(({ value }) => !value.isDefault && !value.isOfMeshBackup)
+    .filter(({ value }) => ifReadable(() => teams.has(teamOf(view, value)), false));
   return distinctBytesOf(counted.flatMap(({ value }) => blobsOfBackup(view, value)));
 }
 

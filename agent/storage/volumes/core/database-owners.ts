@@ -16,6 +16,7 @@ import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { CopyId } from '../../../../protocol/schemas/storage/old-copy.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { mapReadable } from '../../../foundation/catalog/core/reading.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { lockHolderOf } from '../../../foundation/operations/core/locks.ts';
 import { operationType } from '../../../foundation/operations/core/operation-type.ts';
@@ -35,9 +36,9 @@ export function readDatabase(view: CatalogView, stack: string, name: string): Da
 
 /** Lists the databases of one stack, or of all stacks. */
 export const listDatabases = (view: CatalogView, stack?: string): DatabaseRecord[] =>
-  view
-    .list(stack === undefined ? databaseRecords.prefix() : databaseRecords.prefix(stack))
-    .map(({ value }) => withContents(view, value));
+  stack === undefined
+    ? mapReadable(view.listReadable(databaseRecords.prefix()), ({ value }) => withContents(view, value))
+    : view.list(databaseRecords.prefix(stack)).map(({ value }) => withContents(view, value));
 
 /** Returns the database whose own volume this is. */
 export const databaseOn = (view: CatalogView, stack: string, volume: string): DatabaseRecord | undefined =>

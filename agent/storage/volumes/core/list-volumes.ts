@@ -4,6 +4,7 @@ import type { HostFault } from '../../../../protocol/schemas/foundation/health.t
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
 import { isRemote } from '../../../../protocol/storage/volume-mounts.ts';
 import { isStillResponding } from '../../../../protocol/workloads/container-status.ts';
+import { readStacks } from '../../../foundation/catalog/core/reading.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { volumeRecords } from '../records.ts';
@@ -24,10 +25,9 @@ export function listVolumes(
   detailsOf: (stack: string, name: string) => Pick<Volume, 'standby' | 'lastBackupAt'>,
   only?: string,
 ): Volume[] {
-  const records = view.list(only === undefined ? volumeRecords.prefix() : volumeRecords.prefix(only));
-  return [...Map.groupBy(records, ({ value }) => value.stack)].flatMap(([stack, inStack]) => {
+  return readStacks(view, volumeRecords, only, (stack) => {
     const workloads = workloadsOf(view, stack);
-    return inStack.map(({ value }): Volume => {
+    return view.list(volumeRecords.prefix(stack)).map(({ value }): Volume => {
       const { isAutomatic: _automatic, plannedHostId: _planned, plugin, ...volume } = value;
       const copy = currentCopy(view, stack, volume.name);
       const operation = runningOperationOf(view, value);

@@ -176,7 +176,7 @@ export function versionVolumes(
   );
   // The replicas of a global app are tied to their hosts anyway.
   const pinning = app.mode === 'global' ? [] : local;
-  const pause = outsidePauseOf(view);
+  const pause = remote.length > 0 ? outsidePauseOf(view) : undefined;
   const shared = pause && remote.find((mount) => changesRemote(view, stack, mount));
   const paused = shared && waitFor(pause, msg('offsite-restore.volume-paused', { volume: `${stack}/${shared.name}` }));
   return {

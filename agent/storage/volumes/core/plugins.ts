@@ -6,7 +6,7 @@ import { type CatalogView, refuse, refuseField } from '../../../foundation/catal
 import { pluginRecords, volumeRecords } from '../records.ts';
 
 export const allowedPlugins = (view: CatalogView): readonly string[] =>
-  view.list(pluginRecords.prefix()).map(({ value }) => value.name);
+  view.listReadable(pluginRecords.prefix()).map(({ value }) => value.name);
 
 /** Binds the encrypted options to their volume, so that they cannot be copied to another one. */
 export const optionsPurposeOf = (stackId: StackId, name: string): string => `volume ${stackId}/${name}`;

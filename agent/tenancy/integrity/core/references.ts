@@ -5,6 +5,7 @@ import type { DanglingReference } from '../../../../protocol/schemas/tenancy/dan
 import { DEFAULT_NETWORK } from '../../../../protocol/schemas/traffic/network.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { imagesOf } from '../../../../protocol/workloads/extra-containers.ts';
+import { mapReadable } from '../../../foundation/catalog/core/reading.ts';
 import type { RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { clusterRecords } from '../../../foundation/hosts/records.ts';
@@ -101,8 +102,8 @@ function missingOfImage(view: RepairView, repository: string, root: Digest): Mis
 
 /** Lists everything that the versions in use of all apps refer to, and that the catalog does not have. */
 export function danglingReferences(view: RepairView, nowMs: number): DanglingReference[] {
-  const apps = view.list(appRecords.prefix()).flatMap(({ value }) => (value.state === 'active' ? value : []));
-  const records = apps.flatMap((app) =>
+  const apps = view.listReadable(appRecords.prefix()).flatMap(({ value }) => (value.state === 'active' ? value : []));
+  const records = mapReadable(apps, (app) =>
     missingRecords(view, app, versionsInUse(view, app, nowMs)).map(({ kind, name }) => ({
       stack: app.stack,
       app: app.name,
@@ -110,7 +111,7 @@ export function danglingReferences(view: RepairView, nowMs: number): DanglingRef
       name,
     })),
   );
-  const secrets = [...new Set(apps.map(({ stack }) => stack))].flatMap((stack) =>
+  const secrets = mapReadable(new Set(apps.map(({ stack }) => stack)), (stack) =>
     [...appsBySecret(view, stack)]
       .filter(([name]) => liveSecret(view, stack, name) === undefined)
       .flatMap(([name, users]) => users.map((app) => ({ stack, app, kind: 'secret', name }) as const)),

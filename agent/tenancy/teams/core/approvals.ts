@@ -21,7 +21,7 @@ const isValid = (view: CatalogView, { stack, team, stackCreatedAt }: Approval): 
 /** Lists the approvals of one stack, or of all. */
 export const approvalsOf = (view: CatalogView, stack?: string): Approval[] =>
   view
-    .list(stack === undefined ? approvalRecords.prefix() : approvalRecords.prefix(stack))
+    .listReadable(stack === undefined ? approvalRecords.prefix() : approvalRecords.prefix(stack))
     .flatMap(({ value }) => (isValid(view, value) ? value : []));
 
 /** Lists the needs that are approved for a stack. A fork or a drill may also run the images that are approved for its source. */
@@ -66,7 +66,7 @@ export function askForApproval(wanted: readonly Approval[]): Refused | undefined
 /** Lists the approvals that the draft of a plan has assumed, and that its actor has not given. */
 export const assumedApprovals = ({ before, after }: Change, { approvedNeeds = [] }: Actor): Approval[] =>
   after
-    .list(approvalRecords.prefix())
+    .listReadable(approvalRecords.prefix())
     .flatMap(({ key, value }) =>
       before.get(key)?.approvedAt === value.approvedAt || approvedNeeds.includes(value.need) ? [] : value,
     );

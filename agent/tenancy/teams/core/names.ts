@@ -14,6 +14,7 @@ import {
 } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
+import { unreadableUnder } from '../../../foundation/catalog/core/reading.ts';
 import type { KeyPrefix, RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { deleteWhere, valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
@@ -90,7 +91,11 @@ export function isInUse(view: CatalogView, kind: OwnedKind, name: string): boole
 export function stackNamedBy(view: CatalogView, kind: OwnedKind, name: string): string | undefined {
   const project = kind === 'namespace' ? name : kind === 'network' && /^(.+)--/.exec(name)?.[1];
   if (!project) return undefined;
-  return view.list(stackRecords.prefix()).find(({ value }) => projectNameOf(value.id) === project)?.value.name;
+  const unreadable = unreadableUnder(view, stackRecords.prefix()).map((key) => key.slice(stackRecords.prefix().length));
+  return (
+    view.listReadable(stackRecords.prefix()).find(({ value }) => projectNameOf(value.id) === project)?.value.name ??
+    unreadable.find((stack) => projectNameOf(view.stackIdOf?.(stack) ?? stack) === project)
+  );
 }
 
 /** Checks whether a team may acquire a name: it has no owner, and nothing that others left behind would come with it. */
@@ -109,8 +114,10 @@ export function isFree(view: CatalogView, kind: AcquirableKind, name: string, te
 /** Checks for the events and operations of a stack whose use was not recorded. It reads them all, so only `acquireName` calls it. */
 export const hasUnrecordedHistory = (view: CatalogView, stack: string): boolean =>
   view.get(usedNameRecords.key('stack', stack)) === undefined &&
-  (view.list(operationRecords.prefix()).some(({ value }) => 'stack' in value && value.stack === stack) ||
-    view.list(eventRecords.prefix()).some(({ value }) => value.stack === stack && !value.kind.endsWith('-refused')));
+  (view.listReadable(operationRecords.prefix()).some(({ value }) => 'stack' in value && value.stack === stack) ||
+    view
+      .listReadable(eventRecords.prefix())
+      .some(({ value }) => value.stack === stack && !value.kind.endsWith('-refused')));
 
 /** Returns the write that keeps a name for a team, or for the mesh admins. */
 export const usedNameWrite = (kind: OwnedKind, name: string, team: string | undefined, nowMs: number): Write => ({

@@ -3,6 +3,7 @@ import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts'
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { ownerOf, teamOfRecord } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
+import { ifReadable } from '../../../foundation/catalog/core/reading.ts';
 import { type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { isForkHost, isPreviewHost } from '../../../stacks/deploys/core/preview-names.ts';
 import { wildcardOf } from '../../../traffic/certificates/core/names.ts';
@@ -40,7 +41,7 @@ const taken = (pointer: string, address: string): Refused =>
   refuseField('conflict', pointer, msg('teams.address-taken', { address }));
 
 const isOfOtherTeam = ({ view, team }: Scope, { stack }: RouteRecord): boolean =>
-  ownerOf(view, 'stack', stack) !== team;
+  ifReadable(() => ownerOf(view, 'stack', stack) !== team, true);
 
 /** The default route gets only the names that nobody serves, so any stack of the mesh admins may take it while it is free. */
 function needsOfDefault({ team }: Scope, route: RouteRecord): Need[] {

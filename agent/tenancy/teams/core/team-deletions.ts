@@ -1,5 +1,6 @@
 import { allowListDeletion } from '../../../foundation/access/core/allow-lists.ts';
-import { membershipRecords } from '../../../foundation/access/records.ts';
+import { membershipRecords, ownerRecords } from '../../../foundation/access/records.ts';
+import { requireReadable } from '../../../foundation/catalog/core/reading.ts';
 import type { KeyPrefix } from '../../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { tokenRecords } from '../../../foundation/hosts/records.ts';
@@ -26,6 +27,7 @@ export function teamDeletions(view: CatalogView, team: string, nowMs: number): W
     tokenRecords.prefix(),
     replicationRecords.prefix(),
   ];
+  requireReadable(view, ownerRecords);
   const records = prefixes.flatMap((prefix) => view.list(prefix)).filter(({ value }) => value.team === team);
   return lastWritePerKey([
     ...records.map(({ key }) => ({ key, value: undefined })),

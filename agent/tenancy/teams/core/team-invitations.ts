@@ -27,7 +27,7 @@ function isPending(view: CatalogView, { team, user, userId, invitedBy, expiresAt
 /** Lists the invitations that can still be accepted: those of one team, or all. */
 export const pendingInvitations = (view: CatalogView, nowMs: number, team?: string): TeamInvitation[] =>
   view
-    .list(team === undefined ? teamInvitationRecords.prefix() : teamInvitationRecords.prefix(team))
+    .listReadable(team === undefined ? teamInvitationRecords.prefix() : teamInvitationRecords.prefix(team))
     .flatMap(({ value }) => (isPending(view, value, nowMs) ? value : []));
 
 function withoutInvitation(verdict: Verdict, view: CatalogView, team: string, user: string): Verdict {

@@ -36,7 +36,7 @@ export const accept = (first: Write, ...others: readonly Write[]): Verdict => ({
 
 export const membersOf = (view: CatalogView, team: string): Membership[] =>
   view
-    .list(membershipRecords.prefix())
+    .listReadable(membershipRecords.prefix())
     .flatMap(({ value }) => (value.team === team && isCurrentMembership(view, value) ? value : []));
 
 export function isMember(view: CatalogView, team: string, user: string): boolean {
@@ -62,7 +62,7 @@ export function putTeam(command: CommandOf<'team.put'>, view: CatalogView, conte
   const { team } = command;
   if (view.get(teamRecords.key(team)) !== undefined) return writeTeam(command, view, context);
   if (context.actor.role !== 'admin') return noSuchTeam(team);
-  if (view.list(teamRecords.prefix()).length >= teamLimits.teams)
+  if (view.listReadable(teamRecords.prefix()).length >= teamLimits.teams)
     return refuse('conflict', msg('teams.too-many-teams', { max: teamLimits.teams }));
   const cache = cacheNamespace(team);
   if (isInUse(view, 'namespace', cache)) return refuse('conflict', msg('image-access.cache-left', { cache }));

@@ -16,7 +16,7 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { workerRoleOf } from '../../../foundation/hosts/core/worker-rules.ts';
 import { clusterRecords } from '../../../foundation/hosts/records.ts';
-import { liveRoutes } from '../../../traffic/ingress/core/live-routes.ts';
+import { allLiveRoutes } from '../../../traffic/ingress/core/live-routes.ts';
 import { listNetworks } from '../../../traffic/network/core/networks.ts';
 import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { privateHosts } from './list-teams.ts';
@@ -95,7 +95,7 @@ function refuseShared(after: CatalogView, kind: OwnedKind, name: string): Refuse
         ),
     network: () => listNetworks(after).find((network) => network.name === name)?.apps ?? [],
     domain: () =>
-      liveRoutes(after).flatMap(({ stack, app, host }) =>
+      allLiveRoutes(after).flatMap(({ stack, app, host }) =>
         host !== undefined && ownerOf(after, 'stack', stack) !== undefined && domainOf(after, host)?.name === name
           ? `${stack}/${app}`
           : [],

@@ -29,7 +29,7 @@ export function listCertificates(inventory: Inventory): readonly Certificate[] {
       ),
     }),
   );
-  const issuedNames = new Set(view.list(issuedRecords.prefix()).map(({ value }) => value.name));
+  const issuedNames = new Set(view.listReadable(issuedRecords.prefix()).map(({ value }) => value.name));
   const automatic = [...issuedNames].flatMap((name) => issuedFor(inventory, name) ?? []);
   const withoutUpload = [...names].filter((name) => uploadFor(inventory, name) === undefined);
   const served = new Set(withoutUpload.map((name) => automaticFor(inventory, name)?.name));

@@ -31,7 +31,7 @@ const updated = (context: DecideContext) => ({ updatedAt: timestamp(context), up
 export function putUpload(command: CommandOf<'certificate.put'>, view: CatalogView, context: DecideContext): Verdict {
   const { certificate: name, names, stored } = command;
   const key = uploadRecords.key(name);
-  if (view.get(key) === undefined && view.list(uploadRecords.prefix()).length >= certificateLimits.uploads) {
+  if (view.get(key) === undefined && view.listReadable(uploadRecords.prefix()).length >= certificateLimits.uploads) {
     return refuse('conflict', msg('certificates.too-many-uploads', { max: certificateLimits.uploads }));
   }
   return write(key, { name, names, ...stored, ...updated(context) } satisfies UploadRecord);

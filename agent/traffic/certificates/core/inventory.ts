@@ -49,7 +49,7 @@ export function readInventory(
   dnsZones: readonly ChallengeDnsZone[] = [],
 ): Inventory {
   const uploads = view
-    .list(uploadRecords.prefix())
+    .listReadable(uploadRecords.prefix())
     .map(({ value }) => value)
     .sort((a, b) => compareText(b.notAfter, a.notAfter) || compareText(a.name, b.name));
   const usable = uploads.filter((upload) => !isExpired(upload, nowMs));

@@ -5,7 +5,7 @@ import { dnsCheckRecords, dnsZoneRecords } from '../records.ts';
 
 /** Returns all zones, sorted by name. */
 export const readDnsZones = (view: CatalogView): DnsZoneRecord[] =>
-  view.list(dnsZoneRecords.prefix()).map(({ value }) => value);
+  view.listReadable(dnsZoneRecords.prefix()).map(({ value }) => value);
 
 /** Returns the last check of a zone's delegation, unless the zone has changed since. */
 export function lastCheckOf(view: CatalogView, { name, updatedAt }: DnsZoneRecord): DnsCheckRecord | undefined {

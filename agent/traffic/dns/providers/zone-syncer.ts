@@ -3,6 +3,7 @@ import { toDetail } from '../../../../protocol/messages/message.ts';
 import { type DnsSyncRecord, dnsSyncLimits } from '../../../../protocol/schemas/traffic/dns-sync.ts';
 import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { unreadableUnder } from '../../../foundation/catalog/core/reading.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import type { HostsServices } from '../../../foundation/hosts/index.ts';
@@ -11,6 +12,7 @@ import { type Result, watch } from '../../../foundation/lib/controllers/controll
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import type { IngressServices } from '../../ingress/index.ts';
+import { routeRecords } from '../../ingress/records.ts';
 import { type DnsHost, wantedAddresses } from '../core/wanted-addresses.ts';
 import { dnsZoneOf, readDnsZones } from '../core/zones.ts';
 import { dnsChallengeRecords, dnsSyncRecords, dnsZoneRecords } from '../records.ts';
@@ -103,7 +105,7 @@ export class ZoneSyncer {
     const { catalog, meshId, routeTable, hosts } = this.#deps;
     const zones = readDnsZones(catalogViewOf(catalog));
     const challenges = catalog
-      .list(dnsChallengeRecords.prefix())
+      .listReadable(dnsChallengeRecords.prefix())
       .flatMap(({ value }) => (dnsZoneOf(zones, value.name)?.name === zone ? value : []))
       .slice(0, dnsSyncLimits.challenges);
     const names = publishedNames(zone, zones, routeTable(), challenges);
@@ -151,11 +153,16 @@ export class ZoneSyncer {
 
   /** Returns the unused names that are due for deletion, and since when each has been unused. */
   #unusedOf(zone: string, unused: readonly NameChange[], last: Attempt | undefined) {
-    const zones = readDnsZones(catalogViewOf(this.#deps.catalog));
+    const records = catalogViewOf(this.#deps.catalog);
+    const zones = readDnsZones(records);
+    // An unreadable route or zone may have any name.
+    const knowsAllNames = [routeRecords, dnsZoneRecords].every(
+      (kind) => unreadableUnder(records, kind.prefix()).length === 0,
+    );
     const nowMs = this.#deps.clock.monotonicMs();
     // A late attempt means that this member has been without a majority, so the time starts again.
     const known = last !== undefined && nowMs < last.untilMs + RECHECK_MS / 2 ? last.unusedSinceMs : undefined;
-    const own = unused.filter(({ name }) => dnsZoneOf(zones, name)?.name === zone);
+    const own = unused.filter(({ name }) => knowsAllNames && dnsZoneOf(zones, name)?.name === zone);
     const sinceMsOf = (name: string) => known?.get(name) ?? nowMs;
     return {
       due: own.filter(({ name }) => nowMs - sinceMsOf(name) >= UNUSED_MS),

@@ -9,6 +9,7 @@ import {
 } from '../../../../protocol/schemas/traffic/route.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
+import { unreadableUnder } from '../../../foundation/catalog/core/reading.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import {
   type CatalogView,
@@ -149,6 +150,7 @@ function decideRoute(
   const invalid = validateRoute(request) ?? refuseApp(request, target, view);
   if (invalid !== undefined) return invalid;
 
+  requireRivalsReadable(view, request);
   const id = routeIdOf(view, target, request);
   const before = table.all.find((route) => route.id === id && appKeyOf(route) === appKeyOf(target));
   const isNew = before === undefined;
@@ -173,6 +175,15 @@ function decideRoute(
   // An existing route uses its port itself.
   const portInUse = isNew ? refuseUsedPort(route, table, target.usedPorts) : undefined;
   return portInUse ?? { ok: true, route };
+}
+
+/** An unreadable route keeps its address, whose hash is in its key. @throws UnreadableRecordError if it is the requested one */
+function requireRivalsReadable(view: CatalogView, request: RouteRequest): void {
+  if ((request.host ?? request.port) === undefined) return;
+  for (const key of unreadableUnder(view, routeRecords.prefix())) {
+    const [, stack = '', app = ''] = key.split('/');
+    view.get(routeRecords.key(stack, app, routeIdOf(view, { stack, app }, request)));
+  }
 }
 
 /** Refuses an app that no request can reach, and a fallback to an app that does not exist. */

@@ -5,10 +5,11 @@ import { WORKER_LABEL } from '../../../../protocol/foundation/worker-labels.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../../../protocol/schemas/foundation/reachability.ts';
 import type { IngressSettings, IngressValues } from '../../../../protocol/schemas/traffic/ingress.ts';
-import { type RouteRecord, routeLimits } from '../../../../protocol/schemas/traffic/route.ts';
+import { defaultRouteOptions, type RouteRecord, routeLimits } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { formatRoute } from '../../../../protocol/traffic/route-syntax.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { ifReadable, mapReadable, unreadableUnder } from '../../../foundation/catalog/core/reading.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hash64 } from '../../../foundation/lib/core/hash.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
@@ -16,9 +17,10 @@ import { forkOf } from '../../../workloads/apps/core/stacks.ts';
 import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import type { PortKey } from '../../../workloads/placement/core/ports.ts';
 import { ingressSettingsRecord, routeRecords } from '../records.ts';
+import { CLOSED } from './access-rules.ts';
 import { hasAutomaticName, type NameRules, nameRulesOf, withNameRules } from './automatic-names.ts';
 import { inheritedPolicies, withForkSignIn, withInherited } from './inherited-policies.ts';
-import { liveRoutes } from './live-routes.ts';
+import { allLiveRoutes } from './live-routes.ts';
 
 /** Something that only one route can have: a name with a path, a host port, a subdomain, or the role of the default route. */
 interface Binding {
@@ -160,8 +162,8 @@ export function settle(
 
 /** Reads the table from the catalog. */
 export function readRouteTable(view: CatalogView): RouteTable {
-  const routes = liveRoutes(view);
-  const binned = new Set(routes.flatMap(({ stack }) => (isInBin(view, stack) ? stack : [])));
+  const routes = allLiveRoutes(view);
+  const binned = new Set(mapReadable(routes, ({ stack }) => (isInBin(view, stack) ? stack : [])));
   return { ...settle(routes, readIngressSettings(view), binned), teams: teamsOf(view, routes) };
 }
 
@@ -172,7 +174,8 @@ function teamsOf(view: CatalogView, routes: readonly RouteRecord[]): RouteTable[
   ]);
   return new Map(
     [...new Set(stacks)].flatMap((stack) => {
-      const team = ownerOf(view, 'stack', stack);
+      // No team has a colon in its name, so a stack whose owner is unreadable admits no team, and shares no authentication app.
+      const team = ifReadable(() => ownerOf(view, 'stack', stack), `unknown:${stack}`);
       return team === undefined ? [] : [[stack, team] as const];
     }),
   );
@@ -197,16 +200,29 @@ function parentRoutesOf(view: CatalogView, parent: string): RouteRecord[] {
 }
 
 /** Returns what a route inherits. The records of a deleted app's routes still count, so its preview is not opened first. */
-export function inheritedBy(view: CatalogView, route: RouteRecord): readonly RoutePolicy[] {
+export const inheritedBy = (view: CatalogView, route: RouteRecord): readonly RoutePolicy[] =>
+  ifReadable(() => readInherited(view, route), CLOSED);
+
+function readInherited(view: CatalogView, route: RouteRecord): readonly RoutePolicy[] {
   const { previewOf, isOfFork, internal, stack } = route;
   const ofParent = previewOf === undefined ? [] : inheritedPolicies(route, parentRoutesOf(view, previewOf));
   const needsSignIn = isOfFork && !internal && forkOf(view, stack)?.limits.includes('url') !== false;
   return needsSignIn ? withForkSignIn(route, ofParent) : ofParent;
 }
 
+/** The key of an unreadable route does not say which paths it protects, so the other HTTP routes of its app refuse all requests. */
+function closeBesideUnreadable(view: CatalogView, table: RouteTable): RouteTable {
+  const apps = new Set(unreadableUnder(view, routeRecords.prefix()).map((key) => key.split('/').slice(1, 3).join('/')));
+  const close = (route: RouteRecord): RouteRecord =>
+    route.protocol === 'http' && apps.has(appKeyOf(route))
+      ? { ...route, options: { ...defaultRouteOptions, ...route.options, policies: [...CLOSED] } }
+      : route;
+  return apps.size === 0 ? table : { ...table, served: table.served.map(close) };
+}
+
 /** Reads the table for the proxy. In `served`, the routes of previews have their parents' current policies, and those of forks their sign-in. */
 export function readServedTable(view: CatalogView): RouteTable {
-  const stored = readRouteTable(view);
+  const stored = closeBesideUnreadable(view, readRouteTable(view));
   const table = { ...stored, nameRules: nameRulesAmong(stored.all) };
   if (table.served.every(({ previewOf, isOfFork }) => previewOf === undefined && !isOfFork)) return table;
   const served = table.served.map((route) => withInherited(route, inheritedBy(view, route)));

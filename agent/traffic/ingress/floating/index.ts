@@ -61,6 +61,9 @@ const statusCall = defineCall('ingress.floating', {
   }),
 });
 
+/** A mesh without floating addresses does not wait for the record of their range. */
+const UNUSED: Allocation = { range: undefined, served: [], lost: [] };
+
 function refuseRange(code: 'invalid-request' | 'conflict', pointer: string, detail: Message | undefined): void {
   if (detail !== undefined) throw new ShoalError(code, detail, { fieldErrors: [{ pointer, detail }] });
 }
@@ -72,6 +75,7 @@ export function createFloatingModule(deps: FloatingDeps) {
   const changed = new Emitter();
   let cached: Allocation | undefined;
   const allocation = () => (cached ??= readAllocation(records));
+  const isUsed = () => catalog.keys(floatingRecords.prefix()).length > 0;
   const keysOfApp = (appKey: string): string[] => {
     const key = floatingRecords.prefix() + appKey.slice(appRecords.prefix().length);
     return catalog.record(key)?.deleted === false ? [key] : [];
@@ -86,7 +90,7 @@ export function createFloatingModule(deps: FloatingDeps) {
     changed.emit();
     network.wake();
   });
-  deps.hostChanges.status.on((hostId) => hostId === deps.hostId && allocation().served.length > 0 && network.wake());
+  deps.hostChanges.status.on((hostId) => hostId === deps.hostId && isUsed() && network.wake());
   deleteOrphans(deps, {
     name: 'orphan-floating-addresses',
     records: floatingRecords,
@@ -147,7 +151,7 @@ export function createFloatingModule(deps: FloatingDeps) {
       refuseRange('invalid-request', '/range', range && whyUnfit(range, [...hosts, ...advertised]));
       return runner.submit(command, context);
     },
-    floatingRules: floatingRules({ ...deps, records, allocation }),
+    floatingRules: floatingRules({ ...deps, records, allocation: () => (isUsed() ? allocation() : UNUSED) }),
     addressChecks: async () =>
       (await floatingAddresses()).items.flatMap((item) => checksOf(item, view.nameOf(deps.hostId))),
   };

@@ -6,11 +6,11 @@ import { floatingFailureRecords, floatingRecords } from './records.ts';
 
 /** Finds the addresses that do not have exactly one holder, and the ports that an access policy keeps closed. */
 export function* findFloatingProblems({ records }: CheckedState, routes: readonly RouteRecord[]): Generator<Finding> {
-  for (const { value: failure } of records.list(floatingFailureRecords.prefix())) {
+  for (const { value: failure } of records.listReadable(floatingFailureRecords.prefix())) {
     const { address, state, problem, stack, app } = failure;
     yield { kind: `floating.${state}`, key: address, stack, app, message: fromDetail(problem) };
   }
-  for (const { value: record } of records.list(floatingRecords.prefix()))
+  for (const { value: record } of records.listReadable(floatingRecords.prefix()))
     for (const { targetPort: port } of protectedPortsOf(record, routes)) {
       const { address, stack, app } = record;
       const message = msg('floating.port-protected', { address, port });

@@ -38,7 +38,7 @@ export function reportFailures(
     async reconcile() {
       const { items } = await floatingAddresses();
       const failures = byKey(items.flatMap(failureOf));
-      const stored = byKey(catalog.list(floatingFailureRecords.prefix()).map(({ value }) => value));
+      const stored = byKey(catalog.listReadable(floatingFailureRecords.prefix()).map(({ value }) => value));
       const nowMs = clock.monotonicMs();
       failingSinceMs = new Map([...failures.keys()].map((key) => [key, failingSinceMs.get(key) ?? nowMs]));
       const writes = [...new Set([...stored.keys(), ...failures.keys()])].flatMap((key) => {

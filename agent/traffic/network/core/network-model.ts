@@ -1,6 +1,13 @@
 import { contains } from '../../../../protocol/foundation/ipv4.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
-import type { AppNetworkState, HostSettings, NetworkContainer, NetworkState, NetworkUpdate } from './network-state.ts';
+import type {
+  AppEndpoint,
+  AppNetworkState,
+  HostSettings,
+  NetworkContainer,
+  NetworkState,
+  NetworkUpdate,
+} from './network-state.ts';
 
 export const NO_APP: AppNetworkState = { containers: [] };
 
@@ -97,4 +104,19 @@ export class NetworkModel {
     }
     return { settings: changedSettings(this.#settings, before), apps: replaced };
   }
+}
+
+/** Returns an app's state with only some of its containers, and their endpoints. It is the same object if all stay. */
+export function keepContainers(
+  state: AppNetworkState,
+  isKept: (container: NetworkContainer) => boolean,
+): AppNetworkState {
+  const containers = state.containers.filter(isKept);
+  if (containers.length === state.containers.length) return state;
+  const ids = new Set(containers.map(({ id }) => id));
+  const kept = (endpoints: readonly AppEndpoint[]) => endpoints.filter(({ containerId }) => ids.has(containerId));
+  if (state.app === undefined) return { containers };
+  const { mixedVersions: _, unreadyEndpoints: __, roles, ...app } = state.app;
+  const keptRoles = roles?.map((role) => ({ ...role, endpoints: kept(role.endpoints) }));
+  return { containers, app: { ...app, endpoints: kept(app.endpoints), ...(keptRoles && { roles: keptRoles }) } };
 }

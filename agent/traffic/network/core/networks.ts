@@ -11,6 +11,7 @@ import {
   networkLimits,
 } from '../../../../protocol/schemas/traffic/network.ts';
 import { allowListDeletion, allowListField } from '../../../foundation/access/core/allow-lists.ts';
+import { mapReadable, skippingView } from '../../../foundation/catalog/core/reading.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -29,14 +30,14 @@ const APPS_NAMED_MAX = 5;
 
 /** Lists the named networks, then the default network of each stack. */
 export function listNetworks(view: CatalogView): readonly Network[] {
-  const apps = appsByNetwork(view);
+  const apps = appsByNetwork(skippingView(view));
   return [
-    ...view.list(networkRecords.prefix()).map(({ value }) => ({
+    ...mapReadable(view.listReadable(networkRecords.prefix()), ({ value }) => ({
       ...value,
       ...allowListField(view, 'network', value.name),
       apps: apps.get(value.name) ?? [],
     })),
-    ...view.list(stackRecords.prefix()).map(({ value: { name: stack, createdAt } }) => ({
+    ...view.listReadable(stackRecords.prefix()).map(({ value: { name: stack, createdAt } }) => ({
       name: DEFAULT_NETWORK,
       stack,
       createdAt,

@@ -98,7 +98,7 @@ export function refuseLockedName(view: CatalogView, name: string): Refused | und
 /** Refuses to create a stack when the mesh has the most that it can have, or while a rename has its name. */
 export function refuseNewStack(view: CatalogView, name: string): Refused | undefined {
   if (readStack(view, name) !== undefined) return undefined;
-  return view.list(stackRecords.prefix()).length >= limits.stacks
+  return view.listReadable(stackRecords.prefix()).length >= limits.stacks
     ? refuse('conflict', msg('apps.too-many-stacks', { max: limits.stacks }))
     : refuseLockedName(view, name);
 }

@@ -2,6 +2,7 @@ import type { OperationId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackRecord, StackStop } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { AnyCommand, CommandGuard } from '../../../foundation/catalog/core/command.ts';
+import { ifReadable } from '../../../foundation/catalog/core/reading.ts';
 import { type CatalogView, type Refused, refuse } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
@@ -41,7 +42,7 @@ export const isInBin = (view: View, stack: string): boolean => stopOf(view, stac
 
 /** Checks whether an item belongs in a list. One that is in the bin appears only if `asked` names its stack. */
 export const isListed = (view: View, asked: string | undefined, { stack }: { readonly stack: string }): boolean =>
-  asked !== undefined || !isInBin(view, stack);
+  asked !== undefined || !ifReadable(() => isInBin(view, stack), false);
 
 /** Checks whether an app wants no containers because its stack is stopped, or its data is being switched. */
 export function isAppStopped(view: CatalogView, stack: string, app: string): boolean {

@@ -1,6 +1,7 @@
 import type { Message } from '../../../../protocol/messages/message.ts';
 import type { DeployRef } from '../../../../protocol/schemas/foundation/deploy-ref.ts';
 import { deployBehind, versionName } from '../../../../protocol/stacks/deploy-history.ts';
+import { ifReadable } from '../../../foundation/catalog/core/reading.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readApp } from './apps.ts';
 import { readStack } from './stacks.ts';
@@ -18,7 +19,10 @@ export const isFromSource = (view: CatalogView, { stack, name }: Named): boolean
   readStack(view, stack)?.deploys?.inventory.apps.includes(name) === true;
 
 /** Returns the deploy that a version stands for, if the source of the app's stack deploys the app. */
-export function deployRefOf(view: CatalogView, { stack, name }: Named, number: number): DeployRef | undefined {
+export const deployRefOf = (view: CatalogView, app: Named, number: number): DeployRef | undefined =>
+  ifReadable(() => readDeployRef(view, app, number), undefined);
+
+function readDeployRef(view: CatalogView, { stack, name }: Named, number: number): DeployRef | undefined {
   if (!isFromSource(view, { stack, name })) return undefined;
   const app = readApp(view, stack, name);
   const read = (each: number) => app && readVersion(view, app, each);

@@ -13,7 +13,7 @@ import type { TickVotes } from './tick-votes.ts';
 const RETRY_MS = 2_000;
 
 export interface CronSchedulerDeps {
-  readonly catalog: Pick<Catalog, 'get' | 'list'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'listReadable'>;
   readonly steward: Pick<Steward, 'change' | 'refusalOf'>;
   readonly votes: Pick<TickVotes, 'win'>;
   readonly events: Pick<EventRecorder, 'record'>;

@@ -35,7 +35,7 @@ export interface TickVotesDeps {
   readonly calls: Calls;
   readonly clock: Clock;
   readonly store: Store;
-  readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'listReadable' | 'record'>;
   readonly view: Pick<MeshView, 'memberIds' | 'aliveIds' | 'conditions'>;
 }
 

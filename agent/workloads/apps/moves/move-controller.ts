@@ -5,6 +5,7 @@ import type { RebalanceRecord } from '../../../../protocol/schemas/workloads/mov
 import { staleReason } from '../../../../protocol/workloads/container-status.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { ifReadable } from '../../../foundation/catalog/core/reading.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
@@ -93,9 +94,10 @@ export class MoveController {
 
   /** Returns the steward keys of the running drains and rebalances. */
   #running(): string[] {
-    return [...this.#intents.get('draining'), this.#deps.catalog.get(rebalanceRecord.key())].flatMap(
-      (stored) => stored?.key ?? [],
-    );
+    return [
+      ...this.#intents.get('draining'),
+      ifReadable(() => this.#deps.catalog.get(rebalanceRecord.key()), undefined),
+    ].flatMap((stored) => stored?.key ?? []);
   }
 
   async #reconcile(key: string, signal: AbortSignal): Promise<Result> {

@@ -8,7 +8,7 @@ import type { ObservedContainer, ObservedMoves } from '../core/moves/evaluate-mo
 import { appRecords, stuckRecords } from '../records.ts';
 
 export interface ObserveMovesDeps {
-  readonly catalog: Pick<Catalog, 'get' | 'list'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'listReadable'>;
   readonly view: Pick<MeshView, 'containers' | 'host' | 'hosts' | 'effectiveStatusOf'>;
   /** Returns how long visitors may still get a host's address from DNS after its drain has begun. */
   readonly dnsLeaveDelayMs: (hostId: HostId) => number;
@@ -21,7 +21,7 @@ export function observeMoves(
   nowMs: number,
 ): ObservedMoves {
   const { catalog, view } = deps;
-  const stuck = catalog.list(stuckRecords.prefix()).map(({ value }) => [value.containerId, value] as const);
+  const stuck = catalog.listReadable(stuckRecords.prefix()).map(({ value }) => [value.containerId, value] as const);
   const host = hostId === undefined ? undefined : view.host(hostId);
   const blobs = host?.record?.blobs;
   const isGlobal = ({ stack, app }: Container) => catalog.get(appRecords.key(stack, app))?.value.mode === 'global';

@@ -3,6 +3,7 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Secret, SecretRecord, SecretVersionRecord } from '../../../../protocol/schemas/workloads/secret.ts';
+import { readStacks } from '../../../foundation/catalog/core/reading.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -32,7 +33,8 @@ export const dropVersion = (version: SecretVersionRecord): Write => ({ key: keyO
 
 /** Lists the secrets of one stack or of all stacks, without their values. */
 export function listSecrets(view: CatalogView, stack?: string): readonly Secret[] {
-  return [...Map.groupBy(liveSecrets(view, stack), (secret) => secret.stack)].flatMap(([owner, secrets]) => {
+  return readStacks(view, secretRecords, stack, (owner) => {
+    const secrets = liveSecrets(view, owner);
     const apps = appsBySecret(view, owner);
     return secrets.map((secret) => describe(secret, versionsOf(view, owner, secret.name), apps.get(secret.name)));
   });

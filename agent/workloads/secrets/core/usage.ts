@@ -23,11 +23,9 @@ export function liveSecret(view: CatalogView, stack: string, name: string): Secr
   return secret?.deletedAt === undefined ? secret : undefined;
 }
 
-/** Lists the secrets that are not deleted, of one stack or of all stacks. */
-export const liveSecrets = (view: CatalogView, stack?: string): readonly SecretRecord[] =>
-  view
-    .list(stack === undefined ? secretRecords.prefix() : secretRecords.prefix(stack))
-    .flatMap(({ value }) => (value.deletedAt === undefined ? value : []));
+/** Lists the secrets of a stack that are not deleted. */
+export const liveSecrets = (view: CatalogView, stack: string): readonly SecretRecord[] =>
+  view.list(secretRecords.prefix(stack)).flatMap(({ value }) => (value.deletedAt === undefined ? value : []));
 
 /** Lists the secrets that a spec refers to, each with the pointer of its field. */
 const referencesOf = (spec: SpecWithSecrets) =>

@@ -2,6 +2,8 @@ import type { access as english } from '../../../../protocol/messages/access.ts'
 
 export const access: Record<keyof typeof english, string> = {
   'access.admin-required': '操作 {action} 需要 admin 角色，而“{actor}”是只读访客。',
+  'access.record-unreadable':
+    'Shoal 无法读取决定谁可以执行此操作的记录，因此予以拒绝。网格管理员可以这样找到该记录：shoal status',
   'access.registry-only': '此令牌只能用于镜像仓库。要使用 API，请创建不带该范围的令牌。',
   'access.restricted': '编码代理不能执行此操作（{what}）。请让用户来执行。',
   'access.restricted-team': '编码代理不能更改团队 {team} 的堆栈，因为其用户不是该团队的开发者。请让用户来执行。',

@@ -41,7 +41,7 @@ beforeEach(async () => {
     for (const role of ['admin', 'developer', 'guest'] as const)
       actors.set(`${team}-${role}`, { id: role, role: 'member', teams: [{ team, role }] });
   world.backend.gate = new RegistryGate({
-    records: { get: <T>(key: string) => records.get(key) as T | undefined, list: () => [] },
+    records: { get: <T>(key: string) => records.get(key) as T | undefined, list: () => [], listReadable: () => [] },
     accounts: { actorOf: (token) => actors.get(token), signIn, isPasswordEnough: () => true, acquire: async () => {} },
   });
 });

@@ -26,16 +26,16 @@ async function give(mesh: MemoryMesh, record: CatalogRecord): Promise<void> {
 
 const operation = operationRecords.key('op_01J00000000000000000000000' as OperationId);
 const bad: Record<string, readonly [key: string, value: string]> = {
-  'an app without deployments': [appRecords.key('team', 'odd'), '{"stack":"team","name":"odd"}'],
-  'an app with an invalid name': [appRecords.key('team', 'odd'), '{"name":7}'],
+  'an app without deployments': [appRecords.key('elsewhere', 'odd'), '{"stack":"elsewhere","name":"odd"}'],
+  'an app with an invalid name': [appRecords.key('elsewhere', 'odd'), '{"name":7}'],
   'an operation with an invalid stack': [operation, '{"state":"running","stack":7}'],
-  'a version without a spec': [versionRecords.key('team', 'web', 2), '{"number":2}'],
+  'a version without a spec': [versionRecords.key('elsewhere', 'web', 2), '{"number":2}'],
   'an event without a source': [eventRecords.key('ev_1'), '{"message":[]}'],
   'a cluster with a null selector': [clusterRecords.key('odd'), '{"name":"odd","selector":null}'],
   'a host with invalid labels': [hostIntentRecords.key('12D3KooWOdd' as never), '{"labels":[1]}'],
   'a token with an invalid expiry': [tokenRecords.key('tk_1'), '{"id":"tk_1","expiresAt":{}}'],
   'a key of no record kind': ['nonsense', '{}'],
-  'a value that is not an object': [appRecords.key('team', 'odd'), '[1]'],
+  'a value that is not an object': [appRecords.key('elsewhere', 'odd'), '[1]'],
 };
 
 describe('one bad record', () => {
@@ -61,9 +61,8 @@ describe('one bad record', () => {
 
   it('is counted', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
-      await give(mesh, recordOf(mesh, appRecords.key('team', 'odd'), '{"name":7}'));
-      expect(mesh.host(2).platform.apps('team')).toEqual([]);
-      // Simulated hosts share record objects and their cached values, so only the first host to read the record counts it.
+      await give(mesh, recordOf(mesh, appRecords.key('elsewhere', 'odd'), '{"name":7}'));
+      expect(mesh.host(2).platform.apps()).toEqual([]);
       const metrics = (await Promise.all(mesh.hosts.map(({ platform }) => platform.metrics()))).join('\n');
       expect(metrics).toMatch(/^shoal_catalog_unreadable_total 1$/m);
       expect(metrics).toMatch(/^shoal_catalog_records [1-9]\d*$/m);

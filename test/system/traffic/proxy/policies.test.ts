@@ -319,7 +319,7 @@ describe('team sign-in', () => {
     expect(page).toBe('https://console.test:7443/#/route-sign-in/web/site/any');
     const { host = '', nonce = '', path: next = '' } = Object.fromEntries(new URLSearchParams(query));
     const record = { stack: 'web', host: '*.shop.test', options: { policies: [{ teamOnly: true }] } } as RouteRecord;
-    const view = { get: () => ({ team: 'shop' }), list: () => [] } as never;
+    const view = { get: () => ({ team: 'shop' }), list: () => [], listReadable: () => [] } as never;
     const actor = { id: 'ann@example.com', role: 'member', teams: [{ team: 'shop', role: 'guest' }] } as const;
     const url = signInUrl({ host, nonce, path: next }, actor, record, { view, key, nowMs }).replace('https://', '');
     return { url, cookie: cookieOf(redirect) };

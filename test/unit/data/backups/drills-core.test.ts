@@ -14,7 +14,7 @@ it.each([
 });
 
 it('keeps ten results, which cancelled drills do not push out', () => {
-  let view: CatalogView = { get: () => undefined, list: () => [] };
+  let view: CatalogView = { get: () => undefined, list: () => [], listReadable: () => [] };
   for (let restoreMs = 0; restoreMs < 24; restoreMs++)
     view = overlay(view, [resultWrite(view, 'shop', '', restoreMs < 12 ? ({ restoreMs } as DrillResult) : undefined)]);
   expect(drillResultsOf(view, 'shop').map(({ restoreMs }) => restoreMs)).toEqual([11, 10, 9, 8, 7, 6, 5, 4, 3, 2]);

@@ -61,7 +61,7 @@ describe('the next backup', () => {
   const at = (time: string) => `2026-03-${time}:00.000Z`;
   const schedule = { isEnabled: true, schedule: { expression: '0 3 * * *' }, updatedAt: at('01T00:00') };
   function next(state: ScheduleState, pause?: object): string | null {
-    const view = overlay({ get: () => undefined, list: () => [] }, [
+    const view = overlay({ get: () => undefined, list: () => [], listReadable: () => [] }, [
       { key: meshScheduleRecord.key(), value: schedule },
       { key: meshStateRecord.key(), value: state },
       { key: outsidePauseRecord.key(), value: pause },

@@ -10,7 +10,7 @@ import type { CatalogView } from '../../../../agent/foundation/catalog/core/verd
 import type { DatabaseEngine } from '../../../../protocol/schemas/data/database.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 
-const view: CatalogView = { get: () => undefined, list: () => [] };
+const view: CatalogView = { get: () => undefined, list: () => [], listReadable: () => [] };
 const candidateOf = (engine: DatabaseEngine, spec: VersionSpec) => ({
   stack: 'shop',
   name: 'db',

@@ -11,6 +11,10 @@ it.each([
     [userRecords.key('ann'), { name: 'ann', id: 'a1', role }],
     [accessTokenRecords.key('b2'), { type: 'robot', team: 'red', createdBy: 'ann' }],
   ]);
-  const view = { get: (key: unknown) => records.get(key), list: () => [] } as unknown as CatalogView;
+  const view = {
+    get: (key: unknown) => records.get(key),
+    list: () => [],
+    listReadable: () => [],
+  } as unknown as CatalogView;
   expect(tenantOf(view, { id: 'robot:red/ci', role: 'member', revision: 'token:b2' }).user).toBe(user);
 });

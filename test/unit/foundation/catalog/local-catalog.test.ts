@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { KeyPrefix, RecordKey } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { idempotencyRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { evictionRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
@@ -31,22 +30,31 @@ describe('LocalCatalog', () => {
       key: stackRecords.key('team'),
       value: { ...stack, id: 'other', name: 'other' },
     },
-    {
-      name: 'a value of a record kind that this version does not know',
-      key: 'stars/sirius',
-      value: { name: 'sirius' },
-    },
-  ])('treats $name as absent, but keeps the record, counts it and logs it once', async ({ key, value }) => {
+  ])('never takes $name for an absent record', async ({ key, value }) => {
     const member = new CatalogMember();
     const { catalog } = member;
     await member.receive(key, value);
-    for (const _ of [1, 2, 3]) {
-      expect(catalog.get(key as RecordKey<unknown>)).toBeUndefined();
-      expect(catalog.list(`${key.split('/')[0]}/` as KeyPrefix<unknown>)).toEqual([]);
-    }
+    const waits = expect.objectContaining({ code: 'record-unreadable', message: expect.stringContaining(key) });
+    expect(catalog.read(key)).toMatchObject({ state: 'unreadable', key });
+    expect(() => catalog.get(key)).toThrow(waits);
+    expect(() => catalog.list(stackRecords.prefix())).toThrow(waits);
+    expect(catalog.listReadable(stackRecords.prefix())).toEqual([]);
+    for (const written of [stack, undefined]) expect(() => catalog.draft([{ key, value: written }])).toThrow(waits);
     expect(catalog.record(key)?.value).toBe(JSON.stringify(value));
-    expect(catalog.unreadable).toBe(1);
-    expect(member.logged).toEqual(['ignoring an invalid catalog record']);
+    expect(catalog.unreadable()).toMatchObject([{ key }]);
+    expect(member.logged).toEqual(['a catalog record cannot be read']);
+
+    await catalog.commit(catalog.draft([{ key, value: undefined, replacesUnreadable: true }]));
+    expect([catalog.read(key), catalog.unreadable()]).toEqual([{ state: 'absent' }, []]);
+  });
+
+  it('finds an unreadable record that nothing has read, but none of a kind that only a newer member knows', async () => {
+    const { catalog, receive } = bound(new CatalogMember());
+    await receive(stackRecords.key('before'), { name: 7 });
+    await receive('stars/sirius', { name: 'sirius' });
+    expect(catalog.unreadable().map(({ key }) => key)).toEqual(['stacks/before']);
+    await receive(stackRecords.key('after'), { name: 7 });
+    expect(catalog.unreadable().map(({ key }) => key)).toEqual(['stacks/after', 'stacks/before']);
   });
 
   it('accepts an eviction record with any content', async () => {

@@ -100,7 +100,7 @@ describe('a catalog with a renamed stack', () => {
     const event = await receiveEvent(member, 'shop.2');
     expect([catalog.list(secretRecords.prefix()).length, catalog.get(event)?.value.stack]).toEqual([1, 'shop']);
     await rename();
-    expect([catalog.list(secretRecords.prefix()).length, catalog.unreadable]).toEqual([2, 0]);
+    expect([catalog.list(secretRecords.prefix()).length, catalog.unreadable()]).toEqual([2, []]);
   });
 
   it('keeps both stacks if a partition gave them one name', async () => {

@@ -340,7 +340,7 @@ it('a lock belongs to the operation that has begun, or else to the later one, an
   });
   const holderOf = (...running: SequentialRecord[]) =>
     lockHolderOf(
-      { get: () => undefined, list: () => [], runningOperations: () => running },
+      { get: () => undefined, list: () => [], listReadable: () => [], runningOperations: () => running },
       { stack: 'shop', name: 'data' },
     )?.id;
   const steps: SequentialRecord['steps'] = [{ path: ['check'], state: 'running', since: record.createdAt }];

@@ -15,7 +15,13 @@ it('lets addresses take turns to verify passwords', async () => {
 
 it('waits for a new token although another address sends many forged ones', async () => {
   const clock = new FakeClock();
-  const catalog = { get: () => undefined, record: () => undefined, list: () => [], onChange: () => () => {} };
+  const catalog = {
+    get: () => undefined,
+    record: () => undefined,
+    list: () => [],
+    listReadable: () => [],
+    onChange: () => () => {},
+  };
   const credentials = new Credentials({ catalog, clock, mesh: { mayLackDeletions: () => false } });
   const refused: string[] = [];
   for (const address of [...Array(200).fill('a'), 'b'])

@@ -14,7 +14,7 @@ const key = stackRecords.key('shop');
 const shop: StackRecord = { id: 'shop', name: 'shop', createdAt: new Date(1).toISOString() };
 const stop = { reason: 'rename', operationId: 'op_1' as OperationId } as const;
 const stopped = withStop(shop, stop, 10);
-const empty: CatalogView = { get: () => undefined, list: () => [] };
+const empty: CatalogView = { get: () => undefined, list: () => [], listReadable: () => [] };
 const viewOf = (kept: StackRecord, lost?: StackRecord) =>
   overlay(empty, [{ key, value: kept }, ...(lost ? [{ key: `${historyOf(key)}1`, value: lost }] : [])]);
 

@@ -10,7 +10,11 @@ import { limits } from '../../../../protocol/limits.ts';
 const HOUR_MS = 3_600_000;
 const NOW_MS = 1_000 * HOUR_MS;
 /** Each stack belongs to the team of the same name. */
-const view = { get: (key: string) => ({ team: key.split('/').at(-1) }), list: () => [] } as CatalogView;
+const view = {
+  get: (key: string) => ({ team: key.split('/').at(-1) }),
+  list: () => [],
+  listReadable: () => [],
+} as CatalogView;
 
 function record(key: string, hours: number, fields: HistoryRecord['fields']): HistoryRecord {
   const ageMs = hours * HOUR_MS;

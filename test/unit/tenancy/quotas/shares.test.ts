@@ -16,7 +16,7 @@ const records = {
   'users/root': { id: 'c', role: 'admin' },
 };
 const view = overlay(
-  { get: () => undefined, list: () => [] },
+  { get: () => undefined, list: () => [], listReadable: () => [] },
   Object.entries(records).map(([key, value]) => ({ key, value })),
 );
 

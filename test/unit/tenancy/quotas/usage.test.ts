@@ -15,7 +15,7 @@ import {
 } from '../../../../agent/tenancy/quotas/core/usage-days.ts';
 import { usageRecords } from '../../../../agent/tenancy/quotas/records.ts';
 
-const empty: CatalogView = { get: () => undefined, list: () => [] };
+const empty: CatalogView = { get: () => undefined, list: () => [], listReadable: () => [] };
 const DAY = '2027-01-02';
 const at = (seconds: number) => Date.parse(DAY) + seconds * 1_000;
 const span = (from: number, to: number, team = 'red', app = 'shop/web'): Span => ({

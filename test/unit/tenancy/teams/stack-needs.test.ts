@@ -11,7 +11,7 @@ import { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/sta
 import { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { hostB } from '../../../framework/model-world.ts';
 
-const empty: CatalogView = { get: () => undefined, list: () => [] };
+const empty: CatalogView = { get: () => undefined, list: () => [], listReadable: () => [] };
 const viewOf = (records: Record<string, object>) =>
   overlay(
     empty,

@@ -27,6 +27,7 @@ function member(
     catalog: {
       get: (_key) => undefined,
       list: (prefix) => world.list(prefix).map((record) => ({ ...record, revision: '' })),
+      listReadable: () => [],
       record: (key) => (hasTombstones ? { key, deleted: true } : undefined),
     } as SecretValuesDeps['catalog'],
     cipher: new SecretCipher(new Uint8Array(32)),

@@ -75,7 +75,7 @@ export function restoreStatus(view: CatalogView, all: readonly Container[]): Res
     backedUpAt: restore.backedUpAt,
     missingHosts: missing,
     ...(missingWorkers.length > 0 && { missingWorkers }),
-    matched: view.list(rejoinRecords.prefix()).reduce((sum, { value }) => sum + value.matched, 0),
+    matched: view.listReadable(rejoinRecords.prefix()).reduce((sum, { value }) => sum + value.matched, 0),
     unmatched: all.flatMap((container) => {
       const reason = unmatchedOf(view, container)?.reason;
       if (reason === undefined) return [];

@@ -8,6 +8,7 @@
  * - Only the last week counts, so a prediction that is too high ends by itself.
  */
 import { IN_MESH } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
+import { skippingView } from '../../../../foundation/catalog/core/reading.ts';
 import { stackAt } from '../../../../foundation/catalog/core/stack-id.ts';
 import { valuesUnder } from '../../../../foundation/catalog/core/values-under.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
@@ -51,11 +52,13 @@ export interface Prediction {
 
 /** Predicts what the next backup of a stack adds for some of its volumes. */
 export function predictSize(
-  view: CatalogView,
+  records: CatalogView,
   stack: string,
   { volumes, isManual }: NextBackup,
   nowMs: number,
 ): Prediction {
+  // An unreadable record only makes the estimate worse.
+  const view = skippingView(records);
   const latest = new Map(fileLists(view).map((list) => [list.series, list]));
   const recent = [...latest.values()].filter(({ claim }) => isRecent(claim.at, nowMs));
   const all = volumes.map((volume) => {

@@ -13,6 +13,7 @@ import { idPrefix, type OperationId } from '../../../../../protocol/ids.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import { IN_MESH, type SnapshotRef } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
 import { catalogViewOf } from '../../../../foundation/catalog/catalog.ts';
+import { skippingView } from '../../../../foundation/catalog/core/reading.ts';
 import { stackAt, stackIdOf } from '../../../../foundation/catalog/core/stack-id.ts';
 import { type CatalogView, timestamp } from '../../../../foundation/catalog/core/verdict.ts';
 import type { SecretCipher } from '../../../../foundation/catalog/secret-cipher.ts';
@@ -148,8 +149,10 @@ export class MeshRepositories implements Repositories {
   /** Finds the files to start from. Those that no reachable host has are left out, so that restic stores their data again. */
   async #findBase(series: string, prepared: Preparation | undefined) {
     const { meshBlobs, clock } = this.#deps;
-    const unrecorded = new Map(unrecordedLists(this.#records).map(({ list, untilMs }) => [list.id, untilMs]));
-    const lists = fileLists(this.#records).filter(
+    // A list whose backup is unreadable counts as unrecorded, so at worst more data is stored again.
+    const records = skippingView(this.#records);
+    const unrecorded = new Map(unrecordedLists(records).map(({ list, untilMs }) => [list.id, untilMs]));
+    const lists = fileLists(records).filter(
       (list) => list.series === series && !list.shortage && clock.nowMs() < (unrecorded.get(list.id) ?? Infinity),
     );
     const paid = filesOf(lists.findLast(({ id }) => !unrecorded.has(id)) ?? { pages: [] });

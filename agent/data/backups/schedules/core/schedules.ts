@@ -67,7 +67,7 @@ export function scheduleOf(view: CatalogView, stack?: string) {
 
 /** Checks whether a schedule that is turned on uses a target. */
 export const schedulesUsing = (view: CatalogView, target: string): boolean =>
-  [view.get(meshScheduleRecord.key()), ...view.list(scheduleRecords.prefix()).map(({ value }) => value)].some(
+  [view.get(meshScheduleRecord.key()), ...view.listReadable(scheduleRecords.prefix()).map(({ value }) => value)].some(
     (record) => record?.isEnabled && record.places?.includes(target),
   );
 
@@ -110,7 +110,7 @@ export function refusePlace(
 function refuseHost(view: CatalogView, stack: string | undefined, host: string): Refused | undefined {
   if (stack !== undefined) return refuseField('invalid-request', '/hostPaths', msg('schedules.host-paths'));
   const member = view
-    .list(memberRecords.prefix())
+    .listReadable(memberRecords.prefix())
     .map(({ value }) => value)
     .find(({ name, hostId }) => name === host && activeMember(view, hostId as HostId).ok);
   if (member === undefined)

@@ -3,7 +3,6 @@
 import { findMessage } from '../../../../../protocol/messages/find-message.ts';
 import { type Message, msg, optionalMessage } from '../../../../../protocol/messages/message.ts';
 import type { BackupOutcome, BackupTargetState } from '../../../../../protocol/schemas/data/backups/maintenance.ts';
-import { valuesUnder } from '../../../../foundation/catalog/core/values-under.ts';
 import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../../foundation/catalog/records.ts';
 import type { Finding } from '../../../../foundation/hosts/extension-points.ts';
@@ -32,7 +31,9 @@ export const isUnreached = (outcome: BackupOutcome | undefined): boolean =>
   downIn(optionalMessage(outcome?.problem)) !== undefined;
 
 const backupOperationsTo = (view: CatalogView, { name }: Target) =>
-  [...valuesUnder(view, operationRecords.prefix())]
+  view
+    .listReadable(operationRecords.prefix())
+    .map(({ value }) => value)
     .filter(backupOperation.is)
     .filter(({ input }) => input.places.includes(name));
 
@@ -80,7 +81,10 @@ export function retryAfterOutage(view: CatalogView, stack: string | undefined): 
   const state = stateOf(view, stack);
   const { failure, operationId, retryAt } = state;
   if (failure === undefined || operationId !== undefined) return [];
-  const target = [...valuesUnder(view, targetRecords.prefix())].find((each) => isAbout(each, optionalMessage(failure)));
+  const target = view
+    .listReadable(targetRecords.prefix())
+    .map(({ value }) => value)
+    .find((each) => isAbout(each, optionalMessage(failure)));
   if (target === undefined) return [];
   const reachedAt = lastReachedAt(view, target, view.get(targetStateRecords.key(target.name)) ?? {});
   if (reachedAt <= failure.at || (retryAt !== undefined && retryAt <= reachedAt)) return [];

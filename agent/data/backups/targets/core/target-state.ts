@@ -6,6 +6,7 @@ import type {
   TargetWork,
 } from '../../../../../protocol/schemas/data/backups/maintenance.ts';
 import type { SequentialRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
+import { mapReadable } from '../../../../foundation/catalog/core/reading.ts';
 import { type CatalogView, timestamp } from '../../../../foundation/catalog/core/verdict.ts';
 import type { Finding } from '../../../../foundation/hosts/extension-points.ts';
 import { targetRecords } from '../../places/records.ts';
@@ -69,7 +70,7 @@ function maintenanceProblemOf(target: string, state: BackupTargetState, work: Ta
 
 /** Lists what is wrong with the targets. Each problem lasts until the next success. */
 export const targetProblems = (view: CatalogView): Finding[] =>
-  view.list(targetRecords.prefix()).flatMap(({ value: target }) => {
+  mapReadable(view.listReadable(targetRecords.prefix()), ({ value: target }) => {
     const state = targetStateOf(view, target.name);
     return [
       outageOf(view, target, state) ?? [],

@@ -36,7 +36,7 @@ export const hostPart: ViewPart = {
     ),
     ...catalog.list(assignmentRecords.prefix(hostId)),
     ...catalog.list(pastAssignmentRecords.prefix(hostId)),
-    ...catalog.list(activeFeatureRecords.prefix()),
+    ...catalog.listReadable(activeFeatureRecords.prefix()),
   ],
   mayWrite(scope, { key, value }) {
     if (key === supportedFeatureRecords.key(scope.hostId)) return true;
@@ -47,7 +47,7 @@ export const hostPart: ViewPart = {
 /** Returns the clusters that set a CPU overcommit ratio for a host with these labels. */
 const overcommitOf = (catalog: CatalogView, labels: Readonly<Record<string, string>>): ViewRecord[] =>
   catalog
-    .list(clusterRecords.prefix())
+    .listReadable(clusterRecords.prefix())
     .flatMap(({ key, value: { description: _, ...value } }) =>
       value.cpuOvercommit && isInCluster(labels, value) ? { key, value } : [],
     );

@@ -42,7 +42,7 @@ export const volumesPart: ViewPart = {
       ]),
     );
     const copies = catalog
-      .list(copyRecords.prefix())
+      .listReadable(copyRecords.prefix())
       .filter(({ value }) => value.hostId === hostId || mayReclaim(catalog, hostId, value));
     const standbys = [...new Set(copies.map(({ value }) => value.stack))]
       .flatMap((stack) => [...new Set(standbySetsOf(catalog, stack).values())])
@@ -61,7 +61,9 @@ export const volumesPart: ViewPart = {
     return [
       ...hostsOf(catalog, backedUpWith),
       ...recordsAt(catalog, [outsidePauseRecord.key()]),
-      ...catalog.list(pluginRecords.prefix()).map(({ key, value }) => ({ key, value: { ...value, updatedBy: '' } })),
+      ...catalog
+        .listReadable(pluginRecords.prefix())
+        .map(({ key, value }) => ({ key, value: { ...value, updatedBy: '' } })),
       ...standbys,
       ...mounted,
       ...held,
@@ -73,7 +75,7 @@ export const volumesPart: ViewPart = {
 function hostsPausingWith(catalog: CatalogView, own: readonly string[]): HostId[] {
   const backups = own.length > 0 ? runningBackups(catalog) : [];
   if (backups.length === 0) return [];
-  const links = catalog.list(linkRecords.prefix()).map(({ value }) => [value.stack, value.database.stack]);
+  const links = catalog.listReadable(linkRecords.prefix()).map(({ value }) => [value.stack, value.database.stack]);
   const stacks = new Set(own);
   for (const stack of stacks)
     for (const other of links.filter((link) => link.includes(stack)).flat()) stacks.add(other);

@@ -22,6 +22,8 @@ export interface CatalogState extends RetentionState {
   /** The keys of live records. */
   readonly index: KeyIndex;
   readonly quarantine: Quarantine;
+  /** The keys of the records that are damaged on this member's disk, until any version of them is stored again. */
+  readonly damaged: Set<string>;
   readonly clock: HlcClock;
   readonly vector: VersionVector;
   /** The latest timestamps that `draft` has derived from other ones, by key and millisecond. */
@@ -43,6 +45,7 @@ export const newCatalog = (retention: readonly RetentionRule[] = [], read?: Read
   tree: new HashTree(),
   index: new KeyIndex(),
   quarantine: new Quarantine(),
+  damaged: new Set(),
   clock: newClock(),
   vector: new VersionVector(),
   derivedStamps: new Map(),
@@ -54,6 +57,12 @@ export const newCatalog = (retention: readonly RetentionRule[] = [], read?: Read
 
 /** Returns the live record for a key, or undefined if there is none. */
 export const getRecord = (state: CatalogState, key: string): CatalogRecord | undefined => state.records.live(key);
+
+/** Returns the sorted keys of the live and the damaged records under a prefix. */
+export function storedKeysUnder({ index, damaged }: CatalogState, prefix: string): readonly string[] {
+  const keys = index.scan(prefix);
+  return damaged.size === 0 ? keys : [...keys, ...damaged.values().filter((key) => key.startsWith(prefix))].sort();
+}
 
 /** Returns a hash in O(1) that is equal on two members if they hold the same versions of the same keys. */
 export const catalogSummary = (state: CatalogState): string => state.tree.root();
@@ -71,6 +80,7 @@ export function putRecord(state: CatalogState, record: CatalogRecord): void {
   if (record.deleted) state.index.remove(record.key);
   else state.index.add(record.key);
   state.records.set(record);
+  state.damaged.delete(record.key);
   state.vector.noteAncestors(record);
 }
 

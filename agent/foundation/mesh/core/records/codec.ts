@@ -1,5 +1,6 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
 import { type CatalogState, markStored } from './catalog.ts';
+import { isKey } from './keys.ts';
 import { merge } from './merge.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 
@@ -37,7 +38,7 @@ export function decodeRecord(
 }
 
 /**
- * Loads one stored record at startup, in any order. An unreadable record is quarantined and stays on disk.
+ * Loads one stored record at startup, in any order. A damaged record is quarantined and stays on disk.
  *
  * @returns the keys to delete from the disk, or undefined if the record is damaged
  */
@@ -53,8 +54,8 @@ export function loadRecord(
     // the old generation from then on, and every later read from the disk would stay in memory until a full collection.
     const { removed, quarantined } = merge(state, [{ ...decoded.record }], nowMs, 'disk');
     if (decoded.record.key === name) markStored(state, decoded.record);
-    return quarantined.length > 0 ? undefined : removed;
-  }
-  state.quarantine.add(name, decoded.reason, nowMs);
+    if (quarantined.length === 0) return removed;
+  } else state.quarantine.add(name, decoded.reason, nowMs);
+  if (isKey(name) && !state.records.has(name)) state.damaged.add(name);
   return undefined;
 }

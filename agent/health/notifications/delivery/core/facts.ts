@@ -16,10 +16,10 @@ import type { AppFacts, VolumeFacts } from './situation.ts';
 
 /** Lists the copies on a host that matter when it is down. Without a majority, nothing fails over automatically. */
 export function volumesOn(view: CatalogView, hostId: string, hasMajority: boolean): VolumeFacts[] {
-  const copies = view.list(copyRecords.prefix()).flatMap(({ value }) => (value.hostId === hostId ? value : []));
+  const copies = view.listReadable(copyRecords.prefix()).flatMap(({ value }) => (value.hostId === hostId ? value : []));
   return [...Map.groupBy(copies, ({ stack }) => stack)].flatMap(([stack, own]) => {
     const sets = standbySetsOf(view, stack);
-    const links = view.list(linkRecords.prefix()).filter(({ value }) => value.database.stack === stack);
+    const links = view.listReadable(linkRecords.prefix()).filter(({ value }) => value.database.stack === stack);
     const clientStacks = [stack, ...links.map(({ value }) => value.stack)];
     return own.flatMap((copy): VolumeFacts[] => {
       const { volume: name, failedOverAt } = copy;

@@ -24,7 +24,7 @@ function isActive(view: CatalogView, { team, createdAt, expiresAt }: Silence, no
 }
 
 export const activeSilences = (view: CatalogView, nowMs: number): Silence[] =>
-  view.list(silenceRecords.prefix()).flatMap(({ value }) => (isActive(view, value, nowMs) ? value : []));
+  view.listReadable(silenceRecords.prefix()).flatMap(({ value }) => (isActive(view, value, nowMs) ? value : []));
 
 /**
  * Checks whether a silence covers an incident.
@@ -66,7 +66,7 @@ export function createSilence(
     if (isForeign || view.get(stackRecords.key(stack)) === undefined) return missing('stack', stack);
     if (app !== undefined && view.get(appRecords.key(stack, app)) === undefined) return missing('app', app);
   }
-  const own = view.list(silenceRecords.prefix()).filter(({ value }) => value.team === team);
+  const own = view.listReadable(silenceRecords.prefix()).filter(({ value }) => value.team === team);
   const ended = own.filter(({ value }) => !isActive(view, value, nowMs));
   const max = silenceLimits.perTeam;
   if (own.length - ended.length >= max) return refuse('conflict', msg('silences.too-many', { max }));

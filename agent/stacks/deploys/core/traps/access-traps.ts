@@ -1,6 +1,7 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
 import { DOCKER_RESOLVER_LABEL, namesDockerResolver } from '../../../../../protocol/traffic/docker-resolver.ts';
 import { teamRecords } from '../../../../foundation/access/records.ts';
+import { keysUnder } from '../../../../foundation/catalog/core/values-under.ts';
 import { networkRecords } from '../../../../traffic/network/records.ts';
 import { readChunks } from '../../../../workloads/apps/core/file-chunks.ts';
 import { serverOf } from '../database-servers.ts';
@@ -49,5 +50,5 @@ function usesDockerResolver(app: Subject): boolean {
 /** In a mesh with teams, the queries for Docker's resolver go to Shoal's. */
 export const dockerResolverUsed: Trap = (app) =>
   usesDockerResolver(app) &&
-  app.view.list(teamRecords.prefix()).length === 0 &&
+  keysUnder(app.view, teamRecords.prefix()).length === 0 &&
   msg('traps.docker-resolver', { name: app.name });

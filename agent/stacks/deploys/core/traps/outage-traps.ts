@@ -5,7 +5,7 @@ import { formatRoute } from '../../../../../protocol/traffic/route-syntax.ts';
 import { appNamesOf } from '../../../../../protocol/workloads/app-names.ts';
 import { PROGRAM_SETTINGS, programSettingsOf, shownNamesOf } from '../../../../../protocol/workloads/host-programs.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
-import { liveRoutes } from '../../../../traffic/ingress/core/live-routes.ts';
+import { allLiveRoutes } from '../../../../traffic/ingress/core/live-routes.ts';
 import {
   appsOf,
   brokenRuleOf,
@@ -47,7 +47,7 @@ const clientsOf = (app: Subject, names?: string[]): Subject[] =>
 function linkedFromOutside({ view, app, spec }: Subject): string[] {
   if (spec.volumes === undefined) return [];
   return view
-    .list(linkRecords.prefix())
+    .listReadable(linkRecords.prefix())
     .map(({ value }) => value)
     .filter((link) => link.stack !== app.stack && databaseKeyOf(link) === `${app.stack}/${app.name}`)
     .flatMap((link) => (brokenRuleOf(view, link) ? [] : appsOf(view, link)))
@@ -113,7 +113,7 @@ export const firewallStaysClosed: Trap = ({ name, app, spec, replicas }) =>
 
 export const authenticationAppStopped: Trap = ({ name, app: { stack }, replicas, view, runningApps }, old) => {
   if (replicas > 0 || old.replicas === 0) return undefined;
-  const routes = liveRoutes(view).flatMap((route) => {
+  const routes = allLiveRoutes(view).flatMap((route) => {
     const isUser = route.options?.policies?.some(
       ({ forwardAuth: auth }) => auth?.app === name && (auth.stack ?? route.stack) === stack,
     );

@@ -10,6 +10,7 @@ import type {
 } from '../../../../../protocol/schemas/traffic/floating.ts';
 import { DEFAULT_NETWORK_RANGE } from '../../../../../protocol/schemas/traffic/network.ts';
 import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
+import { ifReadable, requireReadable } from '../../../../foundation/catalog/core/reading.ts';
 import type { Refused } from '../../../../foundation/catalog/core/verdict.ts';
 import {
   type CatalogView,
@@ -47,9 +48,12 @@ export function readAllocation(view: CatalogView): Allocation {
   const range = parsed && { ...parsed, selector: parseRules(stored.selector) };
   const free = new Set(addressesOfRange(range));
   const records = view
-    .list(floatingRecords.prefix())
+    .listReadable(floatingRecords.prefix())
     .map(({ value }) => value)
-    .filter(({ stack, app = '', appUid }) => !stack || view.get(appRecords.key(stack, app))?.uid === appUid)
+    .filter(
+      ({ stack, app = '', appUid }) =>
+        !stack || ifReadable(() => view.get(appRecords.key(stack, app))?.uid === appUid, true),
+    )
     .sort((a, b) => compareText(a.createdAt, b.createdAt));
   const { served = [], lost = [] } = Object.groupBy(records, ({ address }) =>
     free.delete(address) ? 'served' : 'lost',
@@ -103,6 +107,7 @@ export function takeAddress(
   view: CatalogView,
   context: Context,
 ): Verdict {
+  requireReadable(view, floatingRecords);
   const { range, served } = readAllocation(view);
   if (range === undefined) return refuse('conflict', msg('floating.no-range'));
   const key = floatingRecords.key(wanted);
