@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { GROUPS, selectedOf } from './test/apps/groups.ts';
+import { slowFiles } from './test/ci/slow-files.ts';
 import { quickSet } from './test/quick-set.ts';
 
 // Tests download nothing from the makers of Node.js, so the releases that they build use the installed copy.
@@ -21,7 +22,7 @@ const GUEST_TIMEOUTS = {
 };
 /** Test files share worker processes. Our modules hold no state, and reloading them for each file doubled the run time. */
 const SHARED_WORKERS = { isolate: false };
-/** Node.js loads the modules itself. With vitest's module runner, simulations need a third more CPU time. */
+/** Node.js loads the modules itself. Vitest's module runner takes longer to start, and simulations need a third more CPU time with it. */
 const NATIVE_IMPORTS = { experimental: { viteModuleRunner: false, nodeLoader: false } };
 /** The levels of `npm test` must pass on a machine with only Node.js, so their PATH has no programs. Use `process.execPath` for Node.js. */
 const ONLY_NODE = { env: { PATH: '/no-programs-at-this-test-level' } };
@@ -30,8 +31,9 @@ const ONLY_NODE = { env: { PATH: '/no-programs-at-this-test-level' } };
 const level = (name: string, extra: object = {}) => ({ test: { name, ...filesOf(name), ...extra } });
 
 /**
- * Selects the files of a level by `SHOAL_TEST_SET`: `quick` is the quick set, and `rest` is all others. `npm`, which `npm test` sets,
- * is all files, but only the quick set's simulations. Without the variable, all files run.
+ * Selects the files of a level by `SHOAL_TEST_SET`: `quick` is the quick set, and `rest` is all others. Of those, `slow` is the slow
+ * files, and `ci` the others. `npm`, which `npm test` sets, is all files, but only the quick set's simulations. Without the variable,
+ * all files run.
  */
 function filesOf(level: string): { include: string[]; exclude?: string[] } {
   const all = [`test/${level}/**/*.test.ts`];
@@ -39,6 +41,8 @@ function filesOf(level: string): { include: string[]; exclude?: string[] } {
   const set = process.env.SHOAL_TEST_SET;
   if (quick && (set === 'quick' || (set === 'npm' && level === 'sim'))) return { include: quick };
   if (quick && set === 'rest') return { include: all, exclude: quick };
+  if (quick && set === 'ci') return { include: all, exclude: [...quick, ...slowFiles(import.meta.dirname, level)] };
+  if (set === 'slow') return { include: slowFiles(import.meta.dirname, level) };
   return { include: all };
 }
 
@@ -57,9 +61,9 @@ export default defineConfig({
     tags: [{ name: 'long', description: 'Runs only with `scripts/test --long`.', skip: !process.env.SHOAL_TEST_LONG }],
     // A level with a different `maxWorkers` needs its own group, or vitest refuses to run those levels together.
     projects: [
-      level('architecture', { ...TIMEOUTS, ...ONLY_NODE }),
-      level('unit', { ...TIMEOUTS, ...SHARED_WORKERS, ...ONLY_NODE }),
-      level('property', { ...TIMEOUTS, ...SHARED_WORKERS, ...ONLY_NODE }),
+      level('architecture', { ...TIMEOUTS, ...NATIVE_IMPORTS, ...SHARED_WORKERS, ...ONLY_NODE }),
+      level('unit', { ...TIMEOUTS, ...NATIVE_IMPORTS, ...SHARED_WORKERS, ...ONLY_NODE }),
+      level('property', { ...TIMEOUTS, ...NATIVE_IMPORTS, ...SHARED_WORKERS, ...ONLY_NODE }),
       // One test may run many seeds.
       level('sim', {
         testTimeout: 1_200_000,
@@ -69,7 +73,7 @@ export default defineConfig({
         ...ONLY_NODE,
       }),
       // It starts a process for each core by itself.
-      level('mixed', { testTimeout: 1_200_000, maxWorkers: 1, sequence: { groupOrder: 4 } }),
+      level('mixed', { testTimeout: 1_200_000, ...NATIVE_IMPORTS, maxWorkers: 1, sequence: { groupOrder: 4 } }),
       // These tests spend most of their time waiting for other programs, peers and timeouts.
       level('conformance', { ...TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 4, sequence: { groupOrder: 1 } }),
       level('system', { ...TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 4, sequence: { groupOrder: 1 } }),

@@ -1,6 +1,8 @@
+import { globSync } from 'node:fs';
+
 /**
  * The test files that `scripts/test` runs, by level and as patterns below the level's folder. `scripts/test --rest` runs the others.
- * The set takes at most 12 minutes on two cores. To add a file, take out one that is as slow.
+ * CI runs all of it, so to add a file, take out one that is as slow.
  */
 export const quickSet: Readonly<Record<string, readonly string[]>> = {
   architecture: ['**/*'],
@@ -29,3 +31,7 @@ export const quickSet: Readonly<Record<string, readonly string[]>> = {
   browser: ['foundation/dev-server', 'stacks/stacks', 'storage/volumes'],
   cluster: ['workloads/cli', 'images/deploy'],
 };
+
+/** Lists the quick set's files of one level in a checkout. */
+export const quickFiles = (root: string, level: string): string[] =>
+  (quickSet[level] ?? []).flatMap((pattern) => globSync(`test/${level}/${pattern}.test.ts`, { cwd: root }));

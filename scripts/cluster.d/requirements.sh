@@ -54,7 +54,7 @@ checkout_has_modules() (
 
 checkout_is_built() (
   cd "$REPO" &&
-    [[ -f dist/build.json && -z $(find agent protocol console scripts/build.ts package-lock.json -path console/dist -prune -o -newer dist/build.json -print) ]]
+    [[ -f dist/build.json && -z $(find agent protocol console scripts/{build.ts,package.d} package{,-lock}.json -path console/dist -prune -o -newer dist/build.json -print) ]]
 )
 
 # After sudo, the user must still be able to build and run "npm test".

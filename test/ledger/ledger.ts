@@ -1,6 +1,7 @@
 import { existsSync, globSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { quickSet } from '../quick-set.ts';
+import { SECONDS_PER_TEST_MAX, slowFiles } from '../ci/slow-files.ts';
+import { quickFiles } from '../quick-set.ts';
 
 export const LEDGER_PATH = 'test/ledger/ledger.json';
 /** `.ci/run` runs only the quick set of these levels. */
@@ -15,7 +16,7 @@ export interface FileRun {
   readonly seconds: number;
 }
 
-/** What is known about one test file. It is empty if the file has never run. */
+/** What is known about one test file. It is empty until the file has run outside CI. */
 export interface Entry {
   readonly passed?: FileRun;
   /** The last run, if it has failed. */
@@ -27,15 +28,21 @@ export interface Entry {
 /** Has an entry for each test file that CI does not run in full, by its path in the repository. */
 export type Ledger = Readonly<Record<string, Entry>>;
 
-/** Lists the test files of a checkout that need real hosts and are not in the quick set, or that have long tests. */
-export function filesOutsideCi(root: string): string[] {
-  const find = (pattern: string) => globSync(`test/${pattern}.test.ts`, { cwd: root });
+const findTests = (root: string, levels: string) => globSync(`test/${levels}/**/*.test.ts`, { cwd: root });
+
+/** Lists the test files of a checkout that CI does not start: the slow ones, and those on real hosts that are not in the quick set. */
+export function filesLeftOut(root: string): string[] {
   const onRealHosts = REAL_HOST_LEVELS.flatMap((level) => {
-    const quick = (quickSet[level] ?? []).flatMap((pattern) => find(`${level}/${pattern}`));
-    return find(`${level}/**/*`).filter((file) => !quick.includes(file));
+    const quick = quickFiles(root, level);
+    return findTests(root, level).filter((file) => !quick.includes(file));
   });
-  const long = find('!(architecture)/**/*').filter((file) => hasLongTests(join(root, file)));
-  return [...new Set([...onRealHosts, ...long])].sort();
+  return [...onRealHosts, ...Object.keys(SECONDS_PER_TEST_MAX).flatMap((level) => slowFiles(root, level))];
+}
+
+/** Lists the test files of a checkout that CI leaves out, or that have long tests. */
+export function filesOutsideCi(root: string): string[] {
+  const long = findTests(root, '!(architecture)').filter((file) => hasLongTests(join(root, file)));
+  return [...new Set([...filesLeftOut(root), ...long])].sort();
 }
 
 /** A helper in the same folder may define the tests, as `long-runs.ts` does for the partition matrix. */

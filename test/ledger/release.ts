@@ -26,7 +26,7 @@ const SEEDS_AT_ONCE = 10;
 /** How much time must be left to start something whose duration is not known. */
 const SEEDS_SECONDS = 5 * 60;
 const FAULT_SECONDS = 2 * 60;
-const CI_SECONDS = 55 * 60;
+const CI_SECONDS = 35 * 60;
 
 const root = process.cwd();
 const read = (path: string) => readFileSync(join(root, path), 'utf8');

@@ -27,7 +27,7 @@ function printSummary(): void {
   const oldest = days.length > 0 ? ` (the oldest on ${days[0]})` : '';
   const never = entries.length - days.length - failing.length;
   console.log(
-    `\n${entries.length} files: ${days.length} passed${oldest}, ${failing.length} failed, ${never} never ran`,
+    `\n${entries.length} files: ${days.length} passed${oldest}, ${failing.length} failed, ${never} have no result`,
   );
   for (const file of failing) console.log(`FAILED ${file}`);
 }

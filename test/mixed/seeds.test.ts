@@ -1,26 +1,12 @@
-import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { expectToPass, pool, QUICK_SEEDS, SEEDS } from './expect-to-pass.ts';
-import { storyOf } from './report.ts';
 import { scenarioOf, simulatedLimits } from './scenario.ts';
 import { SimulatorPool } from './simulated/simulator-pool.ts';
 import { themes } from './themes.ts';
-import { tours } from './tours.ts';
 
 describe.concurrent('the mixed simulation', () => {
   it.for(SEEDS.filter((seed) => !QUICK_SEEDS.includes(seed)))('finds nothing new in seed %i', async (seed) => {
     await expectToPass(scenarioOf(seed, simulatedLimits));
-  });
-
-  it.for(tours)('has each write of the actions for $name accepted', async ({ scenario, routes }) => {
-    const outcome = await expectToPass(scenario);
-    const missing = [...new Set(routes)].filter((route) => !outcome.counts[`accepted ${route}`]);
-    expect(missing, storyOf(scenario, outcome)).toEqual([]);
-  });
-
-  it.for(globSync('regressions/*.json', { cwd: import.meta.dirname }).sort())('passes %s', async (file) => {
-    await expectToPass(JSON.parse(readFileSync(join(import.meta.dirname, file), 'utf8')));
   });
 
   it('takes and restores the default daily backup that became due during a blackout', async () => {

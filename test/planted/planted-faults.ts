@@ -56,3 +56,15 @@ export function readResults(root: string): Results {
   const path = join(root, RESULTS_PATH);
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
 }
+
+/** Splits the `caughtBy` of a scripted result into the test's file and its full name. */
+export function catcherOf(results: Results, fault: string): { file: string; fullName: string } | undefined {
+  const [, file, fullName] = /^(.+?): (.+)/.exec(results[fault]?.scripted?.caughtBy ?? '') ?? [];
+  return file === undefined || fullName === undefined ? undefined : { file, fullName };
+}
+
+/** Lists the files of the scripted tests that have caught a fault. */
+export function catchingFiles(root: string): string[] {
+  const results = readResults(root);
+  return Object.keys(results).flatMap((fault) => catcherOf(results, fault)?.file ?? []);
+}
