@@ -44,7 +44,7 @@ export class RecordIndex<T> {
   }
 
   /** @throws UnreadableRecordError unless the index has every record under a prefix */
-  requireAll(prefix = this.#prefix): void {
+  requireAll(prefix: string = this.#prefix): void {
     this.#refresh();
     const first = this.#unreadable.values().find(({ key }) => key.startsWith(prefix));
     if (first !== undefined) throw new UnreadableRecordError(first);

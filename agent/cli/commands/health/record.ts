@@ -42,6 +42,6 @@ async function removeRecord(session: Session, flags: ConfirmFlags, args: readonl
   const api = await session.api();
   const { consequence } = await api.call('getUnreadableRecord', { query: { key } });
   await confirm(session, flags, key, printable(consequence.detail));
-  await api.call('deleteUnreadableRecord', { query: { key, force: 'true' } });
+  await api.call('deleteUnreadableRecord', { query: { key, force: true } });
   session.done(`record ${key} deleted`);
 }

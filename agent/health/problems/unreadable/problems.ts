@@ -16,7 +16,7 @@ function findingOf({ key }: Unreadable, message: Message): Finding {
     advice: msg('records.advice'),
     lastResort: {
       message: consequenceOf(key),
-      action: { operation: 'deleteUnreadableRecord', query: { key, force: 'true' } },
+      action: { operation: 'deleteUnreadableRecord', query: { key, force: true } },
     },
   };
 }

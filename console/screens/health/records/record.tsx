@@ -48,7 +48,7 @@ function RecordView({ record }: { readonly record: UnreadableRecord }) {
 
 function DeleteDialog({ record: { key, consequence } }: { readonly record: UnreadableRecord }) {
   const remove = async () => {
-    await call('deleteUnreadableRecord', { query: { key, force: 'true' } });
+    await call('deleteUnreadableRecord', { query: { key, force: true } });
     goTo('#/overview');
   };
   return (

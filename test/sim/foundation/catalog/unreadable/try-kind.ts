@@ -111,7 +111,7 @@ export async function tryKind(company: Company, kind: AnyRecordKind, pattern?: s
 
   if (original) await storeRaw(mesh, key, original);
   else if (isKept)
-    others.push(...[(await admin.failureOf('deleteUnreadableRecord', { query: { key, force: 'true' } })) ?? []].flat());
+    others.push(...[(await admin.failureOf('deleteUnreadableRecord', { query: { key, force: true } })) ?? []].flat());
   others.push(...(await recovery(company, before, problems)));
   harms.push(...harmsBetween(before, await takeInventory(company)));
   return { key, harms: [...new Set(harms)], outages, others };
