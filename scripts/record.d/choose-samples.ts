@@ -14,7 +14,7 @@ interface Schema {
 }
 
 /** Names the parts of a schema that a value uses: each field, each optional field that it lacks, and each member of a union. */
-export function partsUsed(schema: Schema, value: unknown, path = ''): string[] {
+function partsUsed(schema: Schema, value: unknown, path = ''): string[] {
   const { anyOf, allOf, items, properties = {}, patternProperties = {}, required = [] } = schema;
   if (allOf !== undefined) return allOf.flatMap((each) => partsUsed(each, value, path));
   if (anyOf !== undefined) {

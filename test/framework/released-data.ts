@@ -9,7 +9,7 @@ const SAMPLES_FILE = 'records.json';
 /** A catalog record as a build has stored it. */
 export interface Sample {
   readonly key: string;
-  readonly value: unknown;
+  readonly value: object;
 }
 
 /** The samples of one build, by the name that their kind had in that build. */
