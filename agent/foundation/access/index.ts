@@ -1,4 +1,5 @@
 import { catalogViewOf } from '../catalog/catalog.ts';
+import { ifReadable } from '../catalog/core/reading.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { WithExtensions } from '../lib/extensions.ts';
 import type { Log } from '../lib/log.ts';
@@ -24,7 +25,8 @@ export function createAccessModule(
     whyRefused: (token) => credentials.whyRefused(token),
     isRevoked: (actor) => credentials.isOutdated(actor),
   };
-  const teamOf = (stack: string) => access.ownerOf('stack', stack);
+  /** Says whose share of a host's resources a stack uses. If its owner is unreadable, it gets a share of its own. */
+  const teamOf = (stack: string) => ifReadable(() => access.ownerOf('stack', stack), `stack:${stack}`);
   return { services: { access, credentials, teamOf }, api };
 }
 

@@ -160,8 +160,7 @@ export class MeshRepositories implements Repositories {
     const previous = own ?? lists.at(-1);
     // Only a record says how many pages a list has. If one is missing here, restic's index names packs that the new list lacks.
     const isWhole =
-      own !== undefined ||
-      recordedLists(this.#records).some((ref) => ref.id === previous?.id && readFileList(this.#records, ref));
+      own !== undefined || recordedLists(records).some((ref) => ref.id === previous?.id && readFileList(records, ref));
     const wanted = [...filesOf(previous ?? { pages: [] })].filter(
       ([name]) => typeOfFile(name) !== 'snapshots' || name === `snapshots/${prepared?.snapshotId}`,
     );

@@ -7,6 +7,7 @@
  * - Old backups also yield to the space for the temporary copy of a backup, or for the new copy of a restore, if that frees enough.
  */
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
+import { ifReadable } from '../../../../foundation/catalog/core/reading.ts';
 import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { blobsOfBackup, distinctBytesOf } from '../../../../storage/archives/core/archives-of.ts';
 import type { Room } from '../../../../storage/archives/core/budget.ts';
@@ -36,7 +37,7 @@ export interface RoomPlan {
 
 /** The next backup continues from the leftovers of its own stack. */
 const leftoverWrites = (view: CatalogView, { stack, nowMs }: RoomNeed): Write[] =>
-  leftoverLists(view, nowMs)
+  ifReadable(() => leftoverLists(view, nowMs), [])
     .filter(({ claim }) => claim.stack !== stack)
     .flatMap(({ id, pages }) => dropListWrites({ id, pages: 1 + Math.max(...pages.map(({ page }) => page)) }));
 
