@@ -1,24 +1,29 @@
 /** @module-tag long */
-import { globSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { lostFields } from '../../../framework/json-fields.ts';
+import { buildsWith, RELEASED_DATA } from '../../../framework/released-data.ts';
+import { withoutUpgradeStep } from '../../../framework/upgrade-steps.ts';
 import { waitFor } from '../../../framework/wait.ts';
-import { RELEASED_DATA, SAMPLE, SampleHost } from './sample-host.ts';
+import { BACKUPS_FILE, type RecordedBackups, SAMPLE, SampleHost } from './sample-host.ts';
 
 // scripts/record-data.ts has made the data. Never record that of a published release again: change the product until it reads it.
 
-const versions = globSync('*/store.tar.gz', { cwd: RELEASED_DATA }).map((file) => dirname(file));
+const versions = buildsWith('store.tar.gz');
 const RESTORE =
   'SHOAL_DOCKER_SOCKET=$(echo $DOCKER_HOST | cut -c8-) shoal agent restore --passphrase-file pass --name h1';
 /** The containers of the recording have run on another engine, so their data comes from a backup. */
 const RESTORE_DATA = 'shoal restore shop --data-only --no-undo --yes --backup';
 
-/** Lists each field of a JSON value with its type, such as `[].name: string`. */
-function fieldsOf(value: unknown, path = ''): string[] {
-  if (Array.isArray(value)) return value.flatMap((item) => fieldsOf(item, `${path}[]`));
-  if (typeof value !== 'object' || value === null) return [`${path}: ${typeof value}`];
-  // An app has that field only for a minute after a deploy.
-  return Object.entries(value).flatMap(([key, item]) => (key === 'probation' ? [] : fieldsOf(item, `${path}.${key}`)));
+/** Returns the file of a recording, if it has that. */
+function recorded<T>(version: string, file: string): T | undefined {
+  const path = join(RELEASED_DATA, version, file);
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
+}
+
+async function expectRows(host: SampleHost, rows: readonly string[]): Promise<void> {
+  expect(await waitFor('the database', () => host.sql('TABLE orders;'), 120_000)).toBe(rows.join('\n'));
 }
 
 async function expectShop(host: SampleHost, { hasData = true } = {}): Promise<void> {
@@ -35,6 +40,15 @@ async function expectShop(host: SampleHost, { hasData = true } = {}): Promise<vo
   expect([await status('/admin'), await status('/admin', `-u 'ann:${SAMPLE.password}'`)]).toEqual(['401', '404']);
 }
 
+/** Deletes the file and the rows, and gets them back from a backup. */
+async function expectRestore(host: SampleHost, backup: string): Promise<void> {
+  await host.run('shoal exec shop/web -- rm /data/orders');
+  await host.sql('DELETE FROM orders;');
+  await host.run(`${RESTORE_DATA} ${backup}`);
+  await expectShop(host);
+  await expectRows(host, [SAMPLE.row]);
+}
+
 async function expectUser(host: SampleHost): Promise<void> {
   const body = { user: SAMPLE.user, password: SAMPLE.password };
   const h1 = host.cluster.host(1);
@@ -47,34 +61,38 @@ async function expectImage(host: SampleHost): Promise<void> {
   await waitFor('the image', () => registry.pull(SAMPLE.repository, '1'));
 }
 
-it('has the data of the first release', () => {
-  expect(versions).toContain('0.4.0');
+it('has the data of the first builds', () => {
+  expect(versions).toEqual(expect.arrayContaining(['2a4294e8f', '0464d136c', '0.4.0']));
 });
 
 describe.each(versions)('what %s has written', (version) => {
+  const backups = recorded<RecordedBackups>(version, BACKUPS_FILE);
+  const startHost = () => SampleHost.start({ hasPostgres: backups !== undefined });
+
   it('starts an agent from its store, with its backups, and prints no less with --json', async () => {
-    await using host = await SampleHost.start();
+    await using host = await startHost();
     await host.run('install -d -m 700 "$SHOAL_DATA_DIR"; tar -xzf "$1/store.tar.gz" -C "$SHOAL_DATA_DIR"', version);
     await host.startAgent({ hasData: true });
-    const outputs = JSON.parse(readFileSync(join(RELEASED_DATA, version, 'outputs.json'), 'utf8'));
-    const { id } = outputs['backup ls shop'].at(-1);
+    const outputs = recorded<Record<string, { id: string }[]>>(version, 'outputs.json') ?? {};
+    const id = backups?.inMesh.stack ?? outputs['backup ls shop']?.at(-1)?.id;
     await waitFor('the restore', () => host.run(`${RESTORE_DATA} ${id}; echo done`), 120_000);
     await expectShop(host);
     await expectUser(host);
     await expectImage(host);
-    for (const [command, recorded] of Object.entries(outputs)) {
-      const fields = fieldsOf(JSON.parse(await host.run(`shoal ${command} --json`)));
-      expect
-        .soft(
-          [...new Set(fieldsOf(recorded))].filter((field) => !fields.includes(field)),
-          command,
-        )
-        .toEqual([]);
+    for (const [command, output] of Object.entries(outputs)) {
+      const current = JSON.parse(await host.run(`shoal ${command} --json`));
+      expect.soft(withoutUpgradeStep(lostFields(command, output, current), version)).toEqual([]);
     }
+    if (backups === undefined) return;
+    await expectRows(host, [SAMPLE.row]);
+    // The off-site target of the recording is not there.
+    await host.run(`shoal restore shop --only db --from mesh --no-undo --yes --at ${backups.lastRowAt}`);
+    await expectRows(host, [SAMPLE.row, SAMPLE.lastRow]);
+    await expectRestore(host, backups.inMesh.mesh);
   });
 
   it('restores a mesh from its off-site backup', async () => {
-    await using host = await SampleHost.start();
+    await using host = await startHost();
     const { address } = await host.servers.sftp('offsite');
     const flags = `--ssh-key-file key --advertise ${host.cluster.host(1).ip}`;
     await host.run(`tar -xzf "$1/offsite.tar.gz"; ${RESTORE} ${address} ${flags}`, version);
@@ -83,10 +101,13 @@ describe.each(versions)('what %s has written', (version) => {
     await expectShop(host);
     await expectUser(host);
     await expectImage(host);
+    if (backups === undefined) return;
+    await expectRows(host, [SAMPLE.row, SAMPLE.lastRow]);
+    await expectRestore(host, backups.offSite.stack);
   });
 
   it('restores a mesh from its downloaded backup', async () => {
-    await using host = await SampleHost.start();
+    await using host = await startHost();
     await host.run(`${RESTORE} "$1/mesh.age" --advertise ${host.cluster.host(1).ip}`, version);
     await host.startAgent({ hasData: true });
     await expectUser(host);
@@ -94,16 +115,17 @@ describe.each(versions)('what %s has written', (version) => {
   });
 
   it('brings a stack into a new mesh from its downloaded backup', async () => {
-    await using host = await SampleHost.start();
+    await using host = await startHost();
     await host.startAgent();
     const id = await host.run('shoal backup upload "$1/stack.age" shop --passphrase-file pass --quiet', version);
     await host.run(`shoal restore shop --backup ${id} --yes`);
     await expectShop(host);
     await expectImage(host);
+    if (backups !== undefined) await expectRows(host, [SAMPLE.row]);
   });
 
   it('sets up a new mesh from its export', async () => {
-    await using host = await SampleHost.start();
+    await using host = await startHost();
     await host.startAgent();
     // An export only names its images.
     await host.pushImage();
