@@ -48,7 +48,7 @@ export const undivided = {
 export const notShared = {
   'a cache or a list of recent items, which forgets the oldest': `
     adoption/adopted-host:RESTARTS_MAX
-    access/http-client:SERVERS_MAX
+    access/http-client:SERVERS_MAX catalog/unreadable-keys:CHANGES_MAX
     archives/archive-store:CHECKS_MAX terminal/revocation-checks:REMEMBERED_MAX mesh/merged-view:FLOORS_MAX mesh/draft:DERIVED_MAX
     machine-pools/machine-requests:DEMANDS_MAX events/event-recorder:HELD_MAX
     apps/granted-ticks:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX

@@ -6,7 +6,7 @@ const DURATIONS_PATH = 'test/ci/durations.json';
 export const MEASURED_PATH = '.cache/durations.tsv';
 
 /** What a test file costs and gives, without its long tests. */
-export interface Duration {
+interface Duration {
   readonly seconds: number;
   readonly tests: number;
 }

@@ -1,11 +1,13 @@
+import { messageOfError } from '../../../protocol/errors.ts';
 import type { SafeAction } from '../../../protocol/health/actions.ts';
 import type { Severity } from '../../../protocol/health/problem-kinds.ts';
 import { problemKinds } from '../../../protocol/health/problem-kinds.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { isCopyName } from '../../../protocol/stacks/internal-names.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { HIDDEN, mapFreeText } from '../../foundation/access/core/hide-config.ts';
-import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
-import { skippingView } from '../../foundation/catalog/core/reading.ts';
+import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { isUnreadableError, skippingView } from '../../foundation/catalog/core/reading.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
@@ -29,7 +31,6 @@ import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { isTurnedOff } from './monitor/core/thresholds.ts';
 import { nextStepOf } from './next-steps.ts';
 import { STEWARD_KEY, startsRecord } from './records.ts';
-import { runCheck } from './run-check.ts';
 
 /** How long a result serves requests if nothing changes. */
 const CACHED_MS = 1_000;
@@ -190,4 +191,25 @@ function complete(finding: Finding, { records, view, nowMs, ageMs }: CheckedStat
   };
   const step = nextStepOf(finding, subject, versionOf(finding, records));
   return { ...finding, ...step, ...hidden, id, subject, hostName, severity, since, isOver };
+}
+
+/**
+ * Runs a check. One that fails is a problem itself, and hides no other. An unreadable record is a problem already, so the check goes on
+ * without it, and only loses the findings that may rest on its absence: those of its stack, and those without a stack.
+ */
+function* runCheck(
+  check: ProblemCheck,
+  state: CheckedState,
+  { stackNames }: Pick<Catalog, 'stackNames'>,
+): Generator<Finding> {
+  const skipped = new Set<string>();
+  const mayBeFalse = ({ stack }: Finding): boolean =>
+    skipped.values().some((key) => stack === undefined || (stackNames.stackIn(key) ?? stack) === stack);
+  try {
+    for (const finding of check({ ...state, records: skippingView(state.records, (key) => skipped.add(key)) }))
+      if (!mayBeFalse(finding)) yield finding;
+  } catch (error) {
+    if (isUnreadableError(error)) return;
+    yield { kind: 'mesh.check-failed', message: msg('problems.check-failed'), evidence: messageOfError(error) };
+  }
 }

@@ -54,5 +54,7 @@ it('deletes the record only after it has said what follows', async () => {
   expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('a new, empty volume') });
   expect((await run(`mesh record rm ${KEY} --yes`)).exitCode).toBe(0);
   expect((await run('status')).stdout).not.toContain(KEY);
-  await expect.poll(async () => (await run('event ls')).stdout, { timeout: 30_000 }).toContain(`The unreadable record ${KEY} was deleted`);
+  await expect
+    .poll(async () => (await run('event ls')).stdout, { timeout: 30_000 })
+    .toContain(`The unreadable record ${KEY} was deleted`);
 });

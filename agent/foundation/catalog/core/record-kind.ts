@@ -13,7 +13,7 @@ export type RecordKey<T> = string & { readonly [valueAtKey]: T };
 export type KeyPrefix<T> = string & { readonly [valuesUnderPrefix]: T };
 
 /** What is known about an unreadable record. */
-export interface StandInFacts {
+interface StandInFacts {
   /** The last segment of its key. */
   readonly id: string;
   /** Checks whether a host has written any record. A worker never has, because members write for it. */

@@ -1,13 +1,7 @@
 import { contains } from '../../../../protocol/foundation/ipv4.ts';
+import type { AppEndpoint } from '../../../../protocol/schemas/traffic/network.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
-import type {
-  AppEndpoint,
-  AppNetworkState,
-  HostSettings,
-  NetworkContainer,
-  NetworkState,
-  NetworkUpdate,
-} from './network-state.ts';
+import type { AppNetworkState, HostSettings, NetworkContainer, NetworkState, NetworkUpdate } from './network-state.ts';
 
 export const NO_APP: AppNetworkState = { containers: [] };
 
