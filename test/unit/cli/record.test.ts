@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type ServedMesh, serveMesh } from '../../framework/served-mesh.ts';
-import { storeRaw } from '../../sim/foundation/catalog/unreadable/spoil.ts';
+import { storeRaw } from '../../sim/foundation/catalog/unreadable/corrupt.ts';
 import { shoal } from './io-fake.ts';
 
 const KEY = 'volumes/shop/data';

@@ -3,8 +3,8 @@ import type { RouteName } from '../../../../../protocol/api-client.ts';
 import openapi from '../../../../../protocol/openapi.json' with { type: 'json' };
 import { poll } from '../../../storage/partitions/user.ts';
 import { type Company, otherStack, PROTECTED_NAME } from './company.ts';
+import { chooseKey, storeRaw, unreadableValueAt } from './corrupt.ts';
 import { changedRules, harmsBetween, type Inventory, takeInventory } from './inventory.ts';
-import { chooseKey, storeRaw, unreadableValueAt } from './spoil.ts';
 
 /** Long enough for the hourly clean-ups. */
 const JUMP_MS = 75 * 60_000;
