@@ -23,7 +23,7 @@ export interface Records {
  *
  * @param isHistory is true for a version that has lost a conflict, which no spanning step can rewrite
  */
-export type RecordStep = (value: object, isHistory: boolean) => object;
+type RecordStep = (value: object, isHistory: boolean) => object;
 
 /** Converts records that need others for that, or that change their keys. */
 export interface SpanningStep {
