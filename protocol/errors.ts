@@ -72,7 +72,7 @@ export const errors = {
     exit: 4,
     retryable: true,
     outage: 'record',
-    title: 'A record that this depends on cannot be read',
+    title: 'This depends on an unreadable record',
   },
   unplaceable: { status: 409, exit: 1, retryable: true, title: 'Not all replicas can be placed' },
   'image-not-found': { status: 422, exit: 1, retryable: false, title: 'The image cannot be pulled' },

@@ -9,7 +9,7 @@ export const catalog = {
     'Record {key} would be {sizeBytes} bytes, but the limit is {maxBytes}. Shorten the environment variables, labels or description.',
   'catalog.read-failed': 'The record {key} could not be read from the disk. Try again, or restart the agent.',
   'catalog.record-unreadable':
-    'This waits for the record {key}, which cannot be read: {cause}. A mesh admin can look at it with: shoal mesh record show {key}',
+    'The record {key} cannot be read: {cause}. A mesh admin can look at it with: shoal mesh record show {key}',
   'catalog.record-damaged': 'it is damaged on the disk of this host',
   'catalog.record-withheld': 'the members cannot read it',
   'catalog.full':

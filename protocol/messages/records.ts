@@ -9,13 +9,16 @@ export const records = {
   'records.confirm': '{consequence} To delete the record all the same, repeat the request with force=true.',
   'records.deleted': 'The unreadable record {key} was deleted',
   'records.loses-data':
-    'Shoal then no longer knows where the data of this volume or database is. Its app can start on a new, empty volume. The old Docker volume may be deleted: copy its files first.',
+    'Shoal then no longer knows where the data of this volume or database is. Its app can start on a new, empty volume. The old Docker volume may be deleted, so copy its files first. If it stays, `shoal status` says how to use it again.',
   'records.loses-backup':
     'This backup, log archive or target is then no longer listed, and the clean-up deletes the files that only it needs.',
   'records.loses-image': 'The clean-up can then delete this image, and apps that use it cannot start on other hosts.',
   'records.loses-app':
     'This stack, app or version is then gone, and Shoal can remove its containers. Deploy it again afterwards. Its volumes stay.',
   'records.loses-secret': 'This secret or key is then gone, and what needs it cannot start or be decrypted.',
+  'records.loses-authority':
+    'Shoal then creates a new certificate authority, and replaces the certificates of the old one. Clients that trust the old one must import `shoal cert ca` again.',
+  'records.loses-token': 'This token is then gone, and stays refused. Create a new one if you need it.',
   'records.loses-route':
     "This route is then gone. The app's other routes serve again, also the paths that this route may have protected. Add it again afterwards.",
   'records.loses-host': 'This host is then no longer a member. Its replicas are replaced, and it must join again.',

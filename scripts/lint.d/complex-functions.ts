@@ -91,7 +91,7 @@ export const COMPLEX_FUNCTIONS: readonly string[] = [
   'agent/traffic/network/core/direct-path.ts stepDirectPath',
   'agent/traffic/network/core/kernel-events.ts affectedPart',
   'agent/traffic/network/core/stale-flows.ts staleRoleFlows',
-  'agent/traffic/network/desired-apps.ts #compute',
+  'agent/traffic/network/desired-apps.ts #computeFromCatalog',
   'agent/traffic/network/network-controller.ts #reconcile',
   'agent/workloads/apps/controller/define-per-app.ts definePerApp',
   'agent/workloads/apps/core/autoscale-policy.ts problemsOf',

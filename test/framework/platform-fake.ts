@@ -114,6 +114,7 @@ export class FakePlatform implements Platform {
   readonly meshId = 'mesh-1' as MeshId;
   readonly agentVersion = '0.0.0-test';
   readonly alternatives = () => [];
+  readonly hasUnreadableRecords = () => false;
   readonly requireNoLastCopies = async () => {};
   readonly world: World = worldWithRobots();
   readonly access = new AccessControl(this.world);

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientOptions, WebSocket } from 'ws';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { decodeWarnings, WARNINGS_HEADER } from '../../../protocol/foundation/command-warnings.ts';
-import { ALTERNATIVES_HEADER, REMOVED_HEADER } from '../../../protocol/foundation/member-headers.ts';
+import { ALTERNATIVES_HEADER, INCOMPLETE_HEADER, REMOVED_HEADER } from '../../../protocol/foundation/member-headers.ts';
 import { problemOf } from '../../../protocol/foundation/problem.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
@@ -78,7 +78,7 @@ export class Transport {
   readonly target: Target;
   readonly #options: TransportOptions;
   readonly #addresses: MemberAddresses;
-  #hasWarned = false;
+  readonly #warned = new Set<string>();
 
   constructor(target: Target, options: TransportOptions) {
     this.target = target;
@@ -137,7 +137,7 @@ export class Transport {
       .catch((error: unknown) =>
         this.#options.warn(`cannot save the addresses of ${this.target.source}: ${systemReason(error)}`),
       );
-    this.#warnOfSingleCopy(response);
+    this.#warnOfMember(response);
     for (const { detail } of decodeWarnings(headers[WARNINGS_HEADER]?.toString())) this.#options.warn(detail);
     return response;
   }
@@ -213,12 +213,21 @@ export class Transport {
     }
   }
 
-  #warnOfSingleCopy({ headers }: IncomingMessage): void {
-    if (this.#hasWarned || headers['x-shoal-warning'] !== 'single-copy') return;
-    this.#hasWarned = true;
-    this.#options.warn(
-      `the change is stored only on ${headers['x-shoal-host']}, which cannot reach any other member. It is lost if that host fails before it reconnects`,
-    );
+  #warnOfMember({ headers }: IncomingMessage): void {
+    const host = headers['x-shoal-host'];
+    if (headers['x-shoal-warning'] === 'single-copy')
+      this.#warnOnce(
+        'single-copy',
+        `the change is stored only on ${host}, which cannot reach any other member. It is lost if that host fails before it reconnects`,
+      );
+    if (headers[INCOMPLETE_HEADER] !== undefined)
+      this.#warnOnce('incomplete', `${host} cannot read some records, so lists may be incomplete. See: shoal status`);
+  }
+
+  #warnOnce(topic: string, text: string): void {
+    if (this.#warned.has(topic)) return;
+    this.#warned.add(topic);
+    this.#options.warn(text);
   }
 
   /** Waits with exponential backoff and full jitter. */

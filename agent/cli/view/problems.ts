@@ -30,7 +30,7 @@ export function problemLines(problems: readonly HealthProblem[], paint: Paint): 
       ...(outcome ? [`now: ${outcome.detail}`] : []),
       ...(advice ? [`fix: ${advice.detail}`] : []),
       `next: ${commandOf(next)}`,
-      ...(lastResort ? [`last resort: ${lastResort.detail}: ${commandOf(lastResort.action)}`] : []),
+      ...(lastResort ? [`last resort: ${lastResort.detail.replace(/\.$/, '')}: ${commandOf(lastResort.action)}`] : []),
     ];
     const facts = `(${kind}, ${formatAge(since, Date.now())} ago${silencedUntil ? `, silenced until ${silencedUntil}` : ''})`;
     return [

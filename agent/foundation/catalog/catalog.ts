@@ -31,6 +31,8 @@ export interface Catalog {
   listReadable<T>(prefix: KeyPrefix<T>): readonly Stored<T>[];
   /** Returns the unreadable records of known kinds, sorted by key. A large catalog is searched over several calls. */
   unreadable(): readonly Unreadable[];
+  /** The number of times that a record was found to be unreadable since the agent started. */
+  readonly unreadableTotal: number;
   /** Returns the sorted keys under a prefix, also of unreadable records, without reading their values, which may be on disk. */
   keys(prefix: KeyPrefix<unknown>): readonly string[];
   /** Returns the running operations, oldest first, without reading the finished ones. */

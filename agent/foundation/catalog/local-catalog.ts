@@ -84,7 +84,6 @@ export class LocalCatalog implements Catalog {
     return this.#stackNames;
   }
 
-  /** The number of times that a record was found to be unreadable since the agent started. */
   get unreadableTotal(): number {
     return this.#unreadable.total;
   }

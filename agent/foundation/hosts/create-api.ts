@@ -70,6 +70,7 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
       catalogFullness: Math.floor(deps.catalog.fullness() * 100) / 100,
     }),
     alternatives: () => alternativesTo(view, hostId),
+    hasUnreadableRecords: () => catalog.unreadableTotal > 0 && catalog.unreadable().length > 0,
     requireNoLastCopies: (id, signal) => requireNoLastCopies(deps, id, signal),
     hosts: () => view.hosts().map((host) => itemOf(host)),
     host(idOrName) {

@@ -19,6 +19,8 @@ export interface ServingMember {
   };
   /** Returns the API addresses of some members that stay, if this one is cordoned or was removed. */
   alternatives(): readonly string[];
+  /** Checks whether this member has met a record that it still cannot read. */
+  hasUnreadableRecords(): boolean;
 }
 
 /** What routes can use. `P` is the part of the platform that they need. */

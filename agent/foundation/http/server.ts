@@ -4,7 +4,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import Fastify from 'fastify';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { isLoopbackHost } from '../../../protocol/foundation/localhost.ts';
-import { ALTERNATIVES_HEADER, REMOVED_HEADER } from '../../../protocol/foundation/member-headers.ts';
+import { ALTERNATIVES_HEADER, INCOMPLETE_HEADER, REMOVED_HEADER } from '../../../protocol/foundation/member-headers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
@@ -84,6 +84,7 @@ export async function createServer<P extends ServerPlatform>(options: ServerOpti
   app.addHook('onRequest', async (request) => checkOrigin(request));
   await registerAuth(app, platform);
   offerAlternatives(app, platform);
+  markIncompleteLists(app, platform);
   registerPermissions(app, policy);
   limitConnections(app);
   limitLargeBodies(app);
@@ -179,6 +180,16 @@ function offerAlternatives(app: Api, platform: ServingMember): void {
   app.addHook('onRequest', async (request, reply) => {
     const addresses = request.actor === undefined ? [] : platform.alternatives();
     if (addresses.length > 0) reply.header(ALTERNATIVES_HEADER, addresses.join(','));
+  });
+}
+
+/** A list leaves out what depends on an unreadable record, which must not look as if it were gone. */
+function markIncompleteLists(app: Api, platform: ServingMember): void {
+  app.addHook('onSend', (request, reply, payload, done) => {
+    const isList = reply.statusCode === 200 && request.routeOptions.schema?.operationId?.startsWith('list');
+    if (isList && request.actor !== undefined && platform.hasUnreadableRecords())
+      reply.header(INCOMPLETE_HEADER, 'true');
+    done(null, payload);
   });
 }
 

@@ -27,6 +27,10 @@ const RESTART_MS = 2 * 60_000;
 /** A container that mounts a copy. `replica` is undefined if Shoal does not manage it. */
 type User = VolumeUser & { readonly replica: ContainerState | undefined };
 
+/** Returns the Docker name that a new copy gets if it is free. */
+export const plainNameOf = (stack: string, volume: string): string =>
+  `${stack}.${volume.replace('@', '.')}`.slice(0, 240);
+
 /** Returns the Docker name that a new copy gets if its own is taken. */
 export const suffixedNameOf = ({ id, dockerName }: CopyFacts): string => `${dockerName}.${id.slice(-10).toLowerCase()}`;
 
@@ -70,7 +74,7 @@ export class LocalCopies {
   /** Creates an empty Docker volume named `STACK.NAME`, with a suffix if that is taken. It writes no record. */
   async create(stack: string, volume: string, signal: AbortSignal): Promise<CopyFacts> {
     const { engine, records } = this.#context;
-    const copy = this.describe(stack, volume, `${stack}.${volume.replace('@', '.')}`.slice(0, 240));
+    const copy = this.describe(stack, volume, plainNameOf(stack, volume));
     const labels = { ...stackLabels(records, stack), [COPY_LABEL]: copy.id };
     await this.#beforeCreate(copy);
     const created = await engine.createVolume({ name: copy.dockerName, labels }, signal);

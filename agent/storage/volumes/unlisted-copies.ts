@@ -1,12 +1,12 @@
 import { UNLISTED_VOLUMES_MAX, type UnlistedVolumes } from '../../../protocol/schemas/storage/unlisted-volume.ts';
 import { CopyFacts } from '../../../protocol/schemas/storage/volume.ts';
-import { mapReadable } from '../../foundation/catalog/core/reading.ts';
+import { ifReadable } from '../../foundation/catalog/core/reading.ts';
 import type { Controller, Result } from '../../foundation/lib/controllers/controller.ts';
 import { ignore } from '../../foundation/mesh/byte-streams.ts';
 import { jsonCodec } from '../../foundation/mesh/codec/json.ts';
 import { pollIfTemporary, type VolumesContext } from './context.ts';
 import { isSameDockerVolume } from './core/old-copies.ts';
-import type { LocalCopies } from './local-copies.ts';
+import { type LocalCopies, plainNameOf, suffixedNameOf } from './local-copies.ts';
 import { copyRecords } from './records.ts';
 
 const PREFIX = 'unlisted-copy/';
@@ -63,9 +63,11 @@ export class UnlistedCopies {
 
   #follow(keys: readonly string[]): void {
     const { records, hostId } = this.#context;
-    const changed = mapReadable(keys, (key) =>
-      copyRecords.owns(key) ? { id: idOfKey(key), copy: records.get(key) } : [],
-    );
+    const changed = keys.flatMap((key) => {
+      if (!copyRecords.owns(key)) return [];
+      const copy = ifReadable(() => records.get(key), null);
+      return { id: idOfKey(key), copy: copy === null ? this.#guess(key) : copy };
+    });
     // The rename of a stack removes one key of a copy, and adds another.
     const kept = new Set(changed.flatMap(({ copy }) => copy?.id ?? []));
     for (const { id, copy } of changed) {
@@ -82,20 +84,37 @@ export class UnlistedCopies {
     }
   }
 
+  /** An admin may delete an unreadable record. Its key tells the name and the label that its Docker volume would have here. */
+  #guess(key: string): CopyFacts {
+    const { hostId, name: hostName } = this.#context;
+    const [, stack = '', volume = '', id = ''] = key.split('/');
+    return this.#listed.get(id) ?? { stack, volume, id, hostId, hostName, dockerName: plainNameOf(stack, volume) };
+  }
+
+  /** Finds the Docker volume of a copy under either name that it can have, unless a listed copy has taken it over. */
+  async #findLeft(copy: CopyFacts, signal: AbortSignal): Promise<CopyFacts | undefined> {
+    for (const each of [copy, { ...copy, dockerName: suffixedNameOf(copy) }]) {
+      const isListed = () => this.#listed.values().some((other) => isSameDockerVolume(other, each));
+      if (isListed()) return undefined;
+      if (await this.#copies.exists(each, signal)) return isListed() ? undefined : each;
+    }
+    return undefined;
+  }
+
   async #reconcile(id: string, signal: AbortSignal): Promise<Result> {
     const { store, hostRecordChanged } = this.#context;
     const { copy, isReported = false } = this.#unlisted.get(id) ?? {};
     if (copy === undefined) return;
-    const isListed = () => this.#listed.values().some((other) => isSameDockerVolume(other, copy));
-    const isLeft = !isListed() && (await this.#copies.exists(copy, signal)) && !isListed();
-    if (isLeft) this.#unlisted.set(id, { copy, isReported: true });
+    const left = await this.#findLeft(copy, signal);
+    const isLeft = left !== undefined;
+    if (isLeft) this.#unlisted.set(id, { copy: left, isReported: true });
     else this.#unlisted.delete(id);
     if (isLeft !== isReported) {
       hostRecordChanged();
       const key = PREFIX + id;
       // A full disk only keeps the report from outliving this agent.
       await store
-        .write([isLeft ? { type: 'put', key, value: copyCodec.encode(copy) } : { type: 'del', key }])
+        .write([isLeft ? { type: 'put', key, value: copyCodec.encode(left) } : { type: 'del', key }])
         .catch(ignore);
     }
     return isLeft ? { requeueAfterMs: CHECK_MS } : undefined;

@@ -38,6 +38,10 @@ it('refuses what needs the record, and an export that would lack it', async () =
     expect(await run(line)).toMatchObject({ exitCode: 4, stderr: expect.stringContaining(KEY) });
 });
 
+it('warns that a list may be incomplete', async () => {
+  expect(await run('volume ls')).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('may be incomplete') });
+});
+
 it('shows no record to a guest, and no readable one to an admin', async () => {
   expect((await run(`mesh record show ${KEY}`, 'guest')).exitCode).toBe(6);
   for (const key of ['settings/network', 'stars/sirius'])
@@ -54,6 +58,7 @@ it('deletes the record only after it has said what follows', async () => {
   expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('a new, empty volume') });
   expect((await run(`mesh record rm ${KEY} --yes`)).exitCode).toBe(0);
   expect((await run('status')).stdout).not.toContain(KEY);
+  expect((await run('volume ls')).stderr).not.toContain('may be incomplete');
   await expect
     .poll(async () => (await run('event ls')).stdout, { timeout: 30_000 })
     .toContain(`The unreadable record ${KEY} was deleted`);

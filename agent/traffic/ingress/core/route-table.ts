@@ -210,14 +210,19 @@ function readInherited(view: CatalogView, route: RouteRecord): readonly RoutePol
   return needsSignIn ? withForkSignIn(route, ofParent) : ofParent;
 }
 
-/** The key of an unreadable route does not say which paths it protects, so the other HTTP routes of its app refuse all requests. */
+/**
+ * The key of an unreadable route says neither its name nor which paths it protects. So the other HTTP routes of its app refuse all
+ * requests, and the default route gets none for other names.
+ */
 function closeBesideUnreadable(view: CatalogView, table: RouteTable): RouteTable {
   const apps = new Set(unreadableUnder(view, routeRecords.prefix()).map((key) => key.split('/').slice(1, 3).join('/')));
   const close = (route: RouteRecord): RouteRecord =>
     route.protocol === 'http' && apps.has(appKeyOf(route))
       ? { ...route, options: { ...defaultRouteOptions, ...route.options, policies: [...CLOSED] } }
       : route;
-  return apps.size === 0 ? table : { ...table, served: table.served.map(close) };
+  return apps.size === 0
+    ? table
+    : { ...table, served: table.served.map((route) => ({ ...close(route), default: false })) };
 }
 
 /** Reads the table for the proxy. In `served`, the routes of previews have their parents' current policies, and those of forks their sign-in. */

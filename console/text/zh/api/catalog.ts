@@ -7,8 +7,7 @@ export const catalog: Record<keyof typeof english, string> = {
   'catalog.sender-mismatch': '成员只能转发由其自身受理的命令。',
   'catalog.write-too-large': '记录 {key} 将达到 {sizeBytes} 字节，超过上限 {maxBytes}。请缩短环境变量、标签或描述。',
   'catalog.read-failed': '无法从磁盘读取记录 {key}。请重试，或重启代理。',
-  'catalog.record-unreadable':
-    '此操作依赖记录 {key}，但该记录无法读取：{cause}。网格管理员可以这样查看它：shoal mesh record show {key}',
+  'catalog.record-unreadable': '记录 {key} 无法读取：{cause}。网格管理员可以这样查看它：shoal mesh record show {key}',
   'catalog.record-damaged': '它在本主机的磁盘上已损坏',
   'catalog.record-withheld': '各成员无法读取它',
   'catalog.full': '目录的大小已达上限，未做任何更改。请删除不再使用的镜像，或为其仓库设置保留规则。',

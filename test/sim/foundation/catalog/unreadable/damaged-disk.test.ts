@@ -50,3 +50,18 @@ it('gets a damaged record back from another member', () =>
     await restartWith(mesh, key, new Uint8Array(64));
     expect([problemsOf(mesh), mesh.host(1).services.catalog.list(copyRecords.prefix()).length]).toEqual([[], 1]);
   }));
+
+it('names the Docker volume that is left when an admin deletes its damaged record', () =>
+  onMesh({ hosts: 1 }, async (mesh) => {
+    await deployed(mesh, 1, withVolume);
+    const [key = ''] = mesh.host(1).services.catalog.keys(copyRecords.prefix());
+    const [dockerName] = mesh.host(1).engine.volumes.keys();
+    await restartWith(mesh, key, new Uint8Array(64));
+    const { platform, engine } = mesh.host(1);
+    for (const { engineId } of engine.containers) await mesh.settle(engine.remove(engineId, AbortSignal.any([])));
+    await mesh.settle(platform.unreadableRecords.delete(key, { isForced: true, actorId: 'admin' }));
+    await mesh.advance(60_000);
+    expect(platform.problems.find()).toContainEqual(
+      expect.objectContaining({ kind: 'volume.unlisted', key: dockerName }),
+    );
+  }));
