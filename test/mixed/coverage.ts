@@ -56,6 +56,7 @@ export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
     'deleteMachinePool',
     'resumeRestore',
   ],
+  'It needs a damaged record. See test/sim/foundation/catalog/unreadable': ['deleteUnreadableRecord'],
   'It sends the command of another action': ['retryOperation'],
   'It needs a second build of the agent. See test/upgrade': [
     'addRelease',

@@ -26,7 +26,7 @@ const leftOut = {
   'It does something once': `cancelOperation retryOperation actOnContainer actOnStack createVersion deleteVersion rollBack restartApp
     actOnRollout retryAcmeOrders drainHost cancelDrain rebalance startRun stopRun openShell createShellTicket closeShell
     renameStack rollbackStack undeleteStack startBuild cancelBuild rerunBuild uploadBuildContext buildUpload confirmPush deliverWebhook
-    startUpdate stopGrantUses addRelease upgradeMesh controlMeshUpgrade rebootHosts`,
+    startUpdate stopGrantUses addRelease upgradeMesh controlMeshUpgrade rebootHosts deleteUnreadableRecord`,
 };
 
 it('every write operation is exported, or has a reason not to be', () => {
