@@ -20,7 +20,7 @@ export interface BootstrapDeps {
   readonly meshId: MeshId;
   readonly hostId: HostId;
   readonly clock: Pick<Clock, 'nowMs'>;
-  readonly catalog: Pick<Catalog, 'list' | 'listReadable'>;
+  readonly catalog: Pick<Catalog, 'listReadable'>;
   readonly view: Pick<MeshView, 'aliveIds' | 'isBehindNat' | 'apiAddressOf' | 'nameOf'>;
   readonly joinTokens: Pick<TokenIssuer, 'encode'>;
   readonly meshCa: { authority(signal: AbortSignal): Promise<{ readonly certPem: string }> };

@@ -94,7 +94,7 @@ async function setUp({ isImpostor = false } = {}) {
     meshId,
     hostId,
     clock: { nowMs: () => 0 },
-    catalog: { list: () => [{ value: record }] } as unknown as BootstrapDeps['catalog'],
+    catalog: { listReadable: () => [{ value: record }] } as unknown as BootstrapDeps['catalog'],
     view: {
       aliveIds: () => [],
       isBehindNat: () => false,
