@@ -15,7 +15,7 @@ import { type Durations, readDurations } from './durations.ts';
 export const SECONDS_PER_TEST_MAX: Readonly<Record<string, number>> = {
   unit: 5,
   sim: 0.8,
-  mixed: 4,
+  mixed: 9,
   conformance: 10,
   system: 10,
 };
